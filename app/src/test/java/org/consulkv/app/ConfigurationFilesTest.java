@@ -101,6 +101,13 @@ class ConfigurationFilesTest {
         put 'return 200 four;'; await says four; put 'return 200 five;'; await says five
         admin health/checks/web | grep -q repair
         [ $(admin catalog/service/web | jq '.[].CreateIndex') = $created ]
+
+        kill $run; status $run 0; none nginx
+        $RUN -grace=4s -bake=1s -- $NGINX -c files/nginx.conf 2>run.log & run=$!
+        await says five
+        maintained() { admin health/state/critical | jq -e 'map(.Notes) == ["repair"]' >/dev/null; }
+        await maintained
+        consul maint -disable -service=web; await passes
         kill $run; status $run 0; await unlisted; none nginx
         """);
   }

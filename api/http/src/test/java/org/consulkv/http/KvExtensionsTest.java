@@ -60,6 +60,20 @@ class KvExtensionsTest {
     api.close();
   }
 
+  @Test
+  void onlyAReaderOfAllKeysGetsTheSecretOfAFolder() throws Exception {
+    String writer = api.token("key_prefix \"\" { policy = \"write\" }");
+    assertThat(api.send(limited, "PUT", "/v1/kv-secret/p/", "").status()).isEqualTo(403);
+    api.send(writer, "PUT", "/v1/kv/p/a", "1");
+    String secret = api.send(writer, "PUT", "/v1/kv-secret/p/", "").text();
+
+    assertThat(secret).containsPattern("[0-9a-f]{64}");
+    assertThat(api.send(limited, "PUT", "/v1/kv-secret/p/", "").text()).isEqualTo(secret);
+    assertThat(api.send(writer, "PUT", "/v1/kv-secret/q/", "").text()).isNotEqualTo(secret);
+    api.send(writer, "PUT", "/v1/kv/p/b", "password");
+    assertThat(api.send(limited, "PUT", "/v1/kv-secret/p/", "").status()).isEqualTo(403);
+  }
+
   private void configure(HistoryRetention retention) {
     api.server.writes().propose(new HistoryCommand.Configure(retention, 1)).join();
   }

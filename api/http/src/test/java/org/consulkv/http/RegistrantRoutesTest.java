@@ -109,6 +109,28 @@ class RegistrantRoutesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuccessorThatReplacesTheChecksKeepsMaintenanceMode(boolean agentless) {
+    var instance = new Instance("maintained", agentless);
+    String maintenance = "service/maintenance/" + instance.id + "?enable=";
+    String definition =
+        "{\"Name\":\"web\",\"ID\":\"%s\",\"Port\":80,\"Check\":{\"TTL\":\"1h\"}}"
+            .formatted(instance.id);
+    assertThat(instance.register(OLD + TAKEOVER, 80)).isEqualTo(200);
+    assertThat(instance.put(UNNAMED, maintenance + "true&", "")).isEqualTo(200);
+
+    assertThat(
+            instance.put(
+                NEW + TAKEOVER, "service/register?replace-existing-checks=true&", definition))
+        .isEqualTo(200);
+    assertThat(instance.pass(NEW)).isEqualTo(200);
+
+    assertThat(instance.health()).isEqualTo(503);
+    assertThat(instance.put(UNNAMED, maintenance + "false&", "")).isEqualTo(200);
+    assertThat(instance.health()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "web", "1; other", "9999999999999999999"})
   void refusesAMalformedHeader(String registrant) {
     assertThat(new Instance("malformed", false).register(registrant, 80)).isEqualTo(400);

@@ -58,6 +58,7 @@ import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryTable;
@@ -84,6 +85,7 @@ class StoredJsonTest {
           CopyGuard.TABLE,
           ExpiryTables.CLOCK,
           FenceOffset.TABLE,
+          RolloutSecret.TABLE,
           Gap.TABLE,
           HistoryTables.STATUS,
           KvTable.REAPED,

@@ -101,6 +101,9 @@ public final class StateVersion {
   /// 3.0.0.
   public static final int FENCE_OFFSET = 6;
 
+  /// The state has a secret for the versions that instances publish. Since 3.0.0.
+  public static final int ROLLOUT_SECRET = 6;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

@@ -17,6 +17,7 @@ import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Turn;
 import org.consulkv.rollout.TurnWatch;
+import org.consulkv.rollout.VersionNames;
 import org.consulkv.rollout.Waves;
 
 /// The one setting of the demo's service, its number of workers. Instances load it in waves as
@@ -83,7 +84,8 @@ final class DemoSettings {
       } else {
         var turn = new Turn(published, keys.revision(), BAKE);
         Consumer<String> reasons = why -> output.error("Waiting: " + why);
-        switch (TurnWatch.await(turn, client, "web", reasons, this::claim)) {
+        switch (TurnWatch.await(
+            turn, client, "web", () -> VersionNames.PLAIN, reasons, this::claim)) {
           case Turn.Go go -> load(keys, go.wave());
           case Turn.Halt halt -> publish(published.stopping(halt.stop()));
         }

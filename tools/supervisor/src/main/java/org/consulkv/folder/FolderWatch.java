@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// Threading: one thread at a time. Only a virtual thread can be interrupted during a request.
 public final class FolderWatch {
 
-  /// The name of the key with which a writer makes readers skip their waves.
-  public static final String URGENT = ".now";
-
   /// Bounds how long a cluster with lower indexes, which has replaced the former one, is unnoticed.
   private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -45,15 +42,22 @@ public final class FolderWatch {
   /// The keys at one index.
   ///
   /// @param files the values by the names of the keys without the prefix; never empty
-  /// @param isUrgent whether the last write has changed the key [#URGENT]
+  /// @param filesIndex the index since which the files have been as they are
+  /// @param isUrgent whether the last write has given the [UrgentKey] a new value
   /// @param retry the version and index of the [RetryKey], or [Revision#NONE]
   /// @param cluster the cluster and restore of the indexes; empty if the server does not say
   public record Keys(
       Revision revision,
       Map<String, byte[]> files,
+      long filesIndex,
       boolean isUrgent,
       Revision retry,
-      String cluster) {}
+      String cluster) {
+
+    public Keys withRetry(Revision other) {
+      return new Keys(revision, files, filesIndex, isUrgent, other, cluster);
+    }
+  }
 
   private final Transport client;
   private final String prefix;
@@ -61,7 +65,13 @@ public final class FolderWatch {
   private final Consumer<String> notices;
   private final QueryCursor cursor = new QueryCursor();
   private final RetryKey retryKey = new RetryKey();
+  private final UrgentKey urgentKey = new UrgentKey();
   private @Nullable Revision last;
+  private long filesIndex;
+
+  /// Whether [#next] returns the keys even if they have not changed.
+  private boolean repeats;
+
   private Map<String, Long> modifyIndexes = Map.of();
 
   /// The last one that a server has named.
@@ -107,7 +117,8 @@ public final class FolderWatch {
       try {
         Keys keys = read();
         report("");
-        if (!keys.revision().equals(before) || differ(formerCluster, cluster)) {
+        if (repeats || !keys.revision().equals(before) || differ(formerCluster, cluster)) {
+          repeats = false;
           return keys;
         }
       } catch (ClientError e) {
@@ -121,6 +132,12 @@ public final class FolderWatch {
         client.clock().pause(isReadable ? Duration.ZERO : RETRY);
       }
     }
+  }
+
+  /// Makes [#next] return the present keys, even if they have not changed.
+  public void repeat() {
+    repeats = true;
+    isReadable = false;
   }
 
   private void report(String newer) {
@@ -161,6 +178,17 @@ public final class FolderWatch {
     // The index of a folder also rises when the servers remove tombstones of any keys. That is no
     // write: as one, it would give a rollout that has stopped a new canary.
     String version = version(files);
+    long lastFileWrite =
+        files.keySet().stream()
+            .mapToLong(name -> keys.modifyIndexes().getOrDefault(name, 0L))
+            .max()
+            .orElseThrow();
+    boolean lostKeys =
+        modifyIndexes.keySet().stream()
+            .anyMatch(it -> !KeyFiles.isControl(it) && !keys.modifyIndexes().containsKey(it));
+    if (last == null || differ(cluster, named) || !last.version().equals(version)) {
+      filesIndex = lostKeys ? index : lastFileWrite;
+    }
     if (last == null
         || differ(cluster, named)
         || !last.version().equals(version)
@@ -170,9 +198,10 @@ public final class FolderWatch {
       modifyIndexes = keys.modifyIndexes();
     }
     cluster = named.isEmpty() ? cluster : named;
-    Revision retry = retryKey.observe(keys, cluster);
-    return new Keys(
-        last, files, modifyIndexes.getOrDefault(URGENT, -1L) >= last.index(), retry, named);
+    long filesWritten = Math.max(filesIndex, lastFileWrite);
+    Revision retry = retryKey.observe(keys, cluster, filesWritten);
+    boolean isUrgent = urgentKey.observe(keys, last.index(), filesWritten);
+    return new Keys(last, files, filesIndex, isUrgent, retry, named);
   }
 
   /// Reads an earlier revision from the history.
@@ -187,7 +216,7 @@ public final class FolderWatch {
     if (!version(files).equals(revision.version())) {
       throw new CommandError("the history has other keys at index " + revision.index());
     }
-    return new Keys(revision, files, false, Revision.NONE, cluster);
+    return new Keys(revision, files, revision.index(), false, Revision.NONE, cluster);
   }
 
   private static boolean differ(String former, String named) {

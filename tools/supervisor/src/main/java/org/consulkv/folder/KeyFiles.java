@@ -37,10 +37,17 @@ public record KeyFiles(SortedMap<String, byte[]> values, List<String> warnings) 
   /// no version, and a sync does not prune it.
   public static boolean isControl(String name) {
     String last = lastPart(name);
-    return last.equals(FolderWatch.URGENT)
+    return last.equals(UrgentKey.NAME)
         || last.equals(".lock")
         || Arrays.stream(name.split("/", -1))
             .anyMatch(part -> part.startsWith("..") && !part.equals(".."));
+  }
+
+  /// Whether a write of this key is an order to the readers of its folder, which no copy may
+  /// repeat.
+  public static boolean steersRollout(String key) {
+    String last = lastPart(key);
+    return last.equals(UrgentKey.NAME) || last.equals(RetryKey.NAME);
   }
 
   /// Whether the key stands for a session that holds or awaits a semaphore. One that a script has

@@ -11,6 +11,9 @@ import org.consulkv.rollout.Revision;
 /// bring back one that is older than the refusals. One that names no cluster therefore counts only
 /// for a reader that has seen its write.
 ///
+/// A rollback or an import may write an old retry again. So flags other than 0 are the last index
+/// whose refusals it voids, and a retry without flags does not count if it is written with files.
+///
 /// Threading: one thread at a time.
 public final class RetryKey {
 
@@ -20,6 +23,7 @@ public final class RetryKey {
   private String lastCluster = "";
   private long lastIndex;
   private boolean sawWrite;
+  private boolean cameWithFiles;
 
   RetryKey() {}
 
@@ -31,8 +35,12 @@ public final class RetryKey {
   /// Returns the retry that counts, or [Revision#NONE].
   ///
   /// @param cluster that of the keys; empty if no server has said it, which matches any
-  Revision observe(SyncedPrefix keys, String cluster) {
+  /// @param filesWritten the index at which a file was last written or deleted
+  Revision observe(SyncedPrefix keys, String cluster, long filesWritten) {
     long index = keys.modifyIndexes().getOrDefault(NAME, 0L);
+    if (index != lastIndex) {
+      cameWithFiles = index == filesWritten;
+    }
     sawWrite = cluster.equals(lastCluster) && (sawWrite || index != lastIndex);
     lastCluster = cluster;
     lastIndex = index;
@@ -42,6 +50,10 @@ public final class RetryKey {
     }
     String[] words = new String(value, UTF_8).strip().split("\\s+", 2);
     boolean counts = cluster.isEmpty() || (words.length == 1 ? sawWrite : words[1].equals(cluster));
-    return counts ? new Revision(words[0], index) : Revision.NONE;
+    long limit = keys.flags().getOrDefault(NAME, 0L);
+    if (!counts || (limit == 0 && cameWithFiles)) {
+      return Revision.NONE;
+    }
+    return new Revision(words[0], limit > 0 && limit < index ? limit + 1 : index);
   }
 }

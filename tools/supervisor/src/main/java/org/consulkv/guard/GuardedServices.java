@@ -60,6 +60,7 @@ final class GuardedServices {
   private static final Duration CATCH_UP = Duration.ofSeconds(2);
 
   private static final int FORBIDDEN = 403;
+  private static final long UNKNOWN_INDEX = Long.MAX_VALUE - 1;
 
   private final Transport client;
   private final ClientClock clock;
@@ -256,7 +257,8 @@ final class GuardedServices {
     return Optional.of("The guard was interrupted before the change had baked");
   }
 
-  /// Writes the retry key. Its flags differ each time, because an equal write gets no new index.
+  /// Writes the retry key. Its flags are the present index of the folder, as [RetryKey] explains.
+  /// They must differ each time, because an equal write gets no new index.
   private Revision retry(String prefix, String version, String cluster)
       throws InterruptedException {
     Revision done = retries.get(prefix);
@@ -267,11 +269,13 @@ final class GuardedServices {
         "The instances have not accepted these files before. Trying them again on the canary.");
     String key = prefix + RetryKey.NAME;
     byte[] value = RetryKey.value(version, cluster);
-    long flags = clock.now().toEpochMilli();
+    var persistence = new Persistence(clock, interrupt, output);
+    long reached = persistence.repeat(() -> Optional.of(folderIndex(prefix)));
+    long flags = reached == UNKNOWN_INDEX ? clock.now().toEpochMilli() : reached;
     var write = new GuardedWrite.OfKey(key, value, flags, OptionalLong.empty(), "");
     long index =
-        new Persistence(clock, interrupt, output)
-            .repeat(() -> write.apply(client, write.read(client)).stream().boxed().findFirst());
+        persistence.repeat(
+            () -> write.apply(client, write.read(client)).stream().boxed().findFirst());
     var retry = new Revision(version, index);
     retries.put(prefix, retry);
     return retry;
@@ -286,7 +290,7 @@ final class GuardedServices {
             .param("separator", "/")
             .send()) {
       if (response.status() == FORBIDDEN) {
-        return Long.MAX_VALUE - 1;
+        return UNKNOWN_INDEX;
       }
       response.expect(200, 404);
       return Response.parseIndex(response.header("X-Consul-Index"));

@@ -1,6 +1,7 @@
 package org.consulkv.rollout;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.consulkv.ports.ExpiredOutput;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.PresenceOutput;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isAbsent whether the check of its process or of its node fails
 /// @param isOutOfContact whether the cluster misses its heartbeats or its agent, which says nothing
 ///   of its program
+/// @param failingIndex an index since which one of its checks has been failing; 0 if none fails
 public record Instance(
     String node,
     String id,
@@ -31,7 +33,8 @@ public record Instance(
     boolean isRestarting,
     boolean lacksVerdict,
     boolean isAbsent,
-    boolean isOutOfContact) {
+    boolean isOutOfContact,
+    long failingIndex) {
 
   /// An instance that does not restart for a change.
   public Instance(
@@ -53,7 +56,7 @@ public record Instance(
       String problem,
       @Nullable Publication publication,
       boolean isRestarting) {
-    this(node, id, createIndex, state, problem, publication, isRestarting, false, false, false);
+    this(node, id, createIndex, state, problem, publication, isRestarting, false, false, false, 0);
   }
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
@@ -90,6 +93,7 @@ public record Instance(
     boolean hasVerdict = false;
     boolean isAbsent = false;
     boolean isOutOfContact = false;
+    long failingIndex = Long.MAX_VALUE;
     for (JsonObject check : checks) {
       if (check.text("CheckID").equals(Publication.checkId(id))) {
         publication = Publication.parse(check.text("Notes")).orElse(null);
@@ -98,6 +102,9 @@ public record Instance(
       hasVerdict |= own == State.FAILING && isVerdict(check.text("Output"));
       isAbsent |= own == State.FAILING && !isProbe(check, id);
       isOutOfContact |= own == State.FAILING && missesContact(check, id);
+      if (own == State.FAILING) {
+        failingIndex = Math.min(failingIndex, check.number("ModifyIndex"));
+      }
       if (PRECEDENCE.indexOf(own) > PRECEDENCE.indexOf(state)) {
         state = own;
         String output = check.text("Output").isBlank() ? check.text("Notes") : check.text("Output");
@@ -115,7 +122,24 @@ public record Instance(
         restarts && state == State.STARTING,
         state == State.FAILING && !hasVerdict,
         isAbsent,
-        isOutOfContact);
+        isOutOfContact,
+        state == State.FAILING ? failingIndex : 0);
+  }
+
+  /// Returns the instance with other names for the versions that it publishes.
+  public Instance renamed(UnaryOperator<String> names) {
+    return new Instance(
+        node,
+        id,
+        createIndex,
+        state,
+        problem,
+        publication == null ? null : publication.renamed(names),
+        isRestarting,
+        lacksVerdict,
+        isAbsent,
+        isOutOfContact,
+        failingIndex);
   }
 
   private static boolean missesContact(JsonObject check, String serviceId) {

@@ -36,6 +36,12 @@ public record InstanceList(List<Instance> instances, boolean isFiltered, String 
     return of(cursor.send(request(client, service), wait));
   }
 
+  /// Returns the list with digests in place of the published names of versions.
+  public InstanceList withDigests(VersionNames names) {
+    return new InstanceList(
+        instances.stream().map(it -> it.renamed(names::digest)).toList(), isFiltered, cluster);
+  }
+
   /// Asks for the leader's list: with `discovery_max_stale`, an agent would repeat the last one
   /// during an outage, and that time would count as baked.
   private static Request request(Transport client, String service) {

@@ -209,7 +209,23 @@ public record Publication(
     if (current.isEmpty() || current.equals(cluster)) {
       return this;
     }
-    UnaryOperator<Revision> moved = it -> cluster.isEmpty() ? it : new Revision(it.version(), 0);
+    return cluster.isEmpty()
+        ? withRevisions(it -> it, stop, current)
+        : withRevisions(it -> new Revision(it.version(), 0), null, current);
+  }
+
+  /// Returns it with other names for its versions; see [VersionNames].
+  public Publication renamed(UnaryOperator<String> names) {
+    return withRevisions(
+        it -> new Revision(names.apply(it.version()), it.index()),
+        stop == null
+            ? null
+            : new Stop(names.apply(stop.version()), stop.index(), stop.reason(), stop.isFailure()),
+        cluster);
+  }
+
+  private Publication withRevisions(
+      UnaryOperator<Revision> moved, @Nullable Stop newStop, String newCluster) {
     return new Publication(
         prefix,
         otherPrefixes,
@@ -220,11 +236,11 @@ public record Publication(
         refusal == null
             ? null
             : new Refusal(moved.apply(refusal.revision()), refusal.wave(), refusal.reason()),
-        cluster.isEmpty() ? stop : null,
+        newStop,
         proven == null ? null : moved.apply(proven),
         alsoRefused.stream().map(moved).toList(),
         fault,
-        current,
+        newCluster,
         isHarmed,
         claim);
   }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// - The order changes with the health of the instances. So one goes only on a list that has its
 ///   own claim, and counts all claims as ahead of it. Of any two, at least one sees the other.
 /// - What counts is versions, not writes. So a further write makes no further canary.
+/// - Only an instance that failed before the files changed skips the queue, because they may be its
+///   repair. A later failure puts it at the end, so an outage that hits all opens no wave.
 ///
 /// Threading: confined to one thread.
 public final class Turn {
@@ -33,7 +35,8 @@ public final class Turn {
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Comparator<Peer> ORDER =
-      Comparator.comparing(Peer::standsAside)
+      Comparator.comparing((Peer peer) -> peer.is(State.FAILING))
+          .thenComparing(Peer::standsAside)
           .thenComparing(Peer::hasFault)
           .thenComparing(peer -> !peer.restartsInWave())
           .thenComparing(peer -> !peer.restartsAtRisk())
@@ -62,6 +65,7 @@ public final class Turn {
 
   private final Publication own;
   private final Revision change;
+  private final long filesIndex;
   private final Revision retry;
   private final Duration bake;
   private final Duration patience;
@@ -80,9 +84,16 @@ public final class Turn {
     this(own, change, Revision.NONE, bake);
   }
 
-  /// @param own the publication of the instance, in the cluster of the change
-  /// @param retry that of the folder, or [Revision#NONE]
+  /// The turn for a write that has changed the files.
   public Turn(Publication own, Revision change, Revision retry, Duration bake) {
+    this(own, change, change.index(), retry, bake);
+  }
+
+  /// @param own the publication of the instance, in the cluster of the change
+  /// @param filesIndex the index since which the folder has had the files of the change
+  /// @param retry that of the folder, or [Revision#NONE]
+  public Turn(Publication own, Revision change, long filesIndex, Revision retry, Duration bake) {
+    this.filesIndex = filesIndex;
     this.own = own;
     this.change = change;
     this.retry = retry;
@@ -149,8 +160,12 @@ public final class Turn {
         // After an outage of the network, many healthy instances are listed like this at once.
         return new Wait("the cluster misses the heartbeats or the agent of this instance", null);
       }
-      // With the wave, others know that its failure still comes from a version.
-      return new Go(self.isHarmed() && wave == Waves.CANARY ? Waves.CANARY : Waves.NONE);
+      boolean failedBefore = self.instance().failingIndex() <= filesIndex;
+      if (failedBefore) {
+        // With the wave, others know that its failure still comes from a version.
+        return new Go(self.isHarmed() && wave == Waves.CANARY ? Waves.CANARY : Waves.NONE);
+      }
+      return failure(others, proofs).orElseGet(() -> takeLastPlace(self, others, nowNanos));
     }
     return failure(others, proofs)
         .or(() -> wave == Waves.CANARY ? otherCanary(self, others, nowNanos) : Optional.empty())
@@ -261,6 +276,43 @@ public final class Turn {
     return new Go(wave);
   }
 
+  /// Decides for an instance that began to fail after the change. It follows the healthy ones. If
+  /// none is left to try the change, the failing ones do, one at a time.
+  private Decision takeLastPlace(Peer self, List<Peer> others, long nowNanos) {
+    if (wave != Waves.CANARY) {
+      return ahead(self, others, nowNanos).stream()
+          .findFirst()
+          .<Decision>map(it -> waitFor(it, "has not loaded it yet", nowNanos))
+          .orElse(new Go(Waves.NONE));
+    }
+    // All others wait for a harmed instance, so it waits only for those that are harmed too.
+    boolean isHarmed = self.isHarmed();
+    List<Peer> rivals =
+        others.stream()
+            .filter(it -> !isHarmed || it.runs(change) || it.claimsTurn())
+            .filter(it -> it.isHarmed() || isTrying(it, nowNanos) || it.claimsTurn())
+            .filter(
+                it -> it.runs(change) || !it.is(State.FAILING) || !isHarmed || isBefore(it, self))
+            .toList();
+    List<Peer> ahead = new ArrayList<>(rivals);
+    if (!isHarmed) {
+      ahead.addAll(ahead(self, others, nowNanos));
+    }
+    // The process of a failing peer may be gone, so each holds the queue up only for a time.
+    others.stream()
+        .filter(it -> it.is(State.FAILING) && !it.instance().isOutOfContact() && !it.hasFault())
+        .filter(it -> isBefore(it, self) && lacksChange(it) && (!isHarmed || it.isHarmed()))
+        .skip(timesOutOfPatience(nowNanos))
+        .forEach(ahead::add);
+    return ahead.isEmpty()
+        ? new Go(Waves.CANARY)
+        : waitFor(ahead.getFirst(), "has not proven it yet", nowNanos);
+  }
+
+  private static boolean isBefore(Peer one, Peer other) {
+    return ORDER.compare(one, other) < 0;
+  }
+
   /// Returns those before this instance in the queue. Peers with a fault are passed one at a time,
   /// because several may recover at once.
   private List<Peer> ahead(Peer self, List<Peer> others, long nowNanos) {
@@ -269,7 +321,7 @@ public final class Turn {
     for (Peer peer : others) {
       if (peer.claimsTurn()) {
         ahead.add(peer);
-      } else if (ORDER.compare(peer, self) < 0 && isQueued(peer)) {
+      } else if (isBefore(peer, self) && lacksChange(peer) && !peer.is(State.FAILING)) {
         if (peer.hasFault() && passes > 0) {
           passes--;
         } else if (peer.judgesItself() || timesOutOfPatience(nowNanos) == 0) {
@@ -280,11 +332,10 @@ public final class Turn {
     return ahead;
   }
 
-  private boolean isQueued(Peer peer) {
+  private boolean lacksChange(Peer peer) {
     Publication.Stop stop = peer.published().stop();
     return peer.published().takesTurns()
         && !peer.runs(change)
-        && !peer.is(State.FAILING)
         && (stop == null || stop.index() != change.index());
   }
 

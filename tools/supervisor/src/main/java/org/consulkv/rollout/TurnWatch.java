@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
@@ -36,8 +37,14 @@ public final class TurnWatch {
   ///
   /// @param reasons gets the reason for waiting whenever it changes
   /// @param claims gets [Turn#claim] after each list
+  /// @param names returns those with which the instances publish their versions at present
   public static Turn.Verdict await(
-      Turn turn, Transport client, String service, Consumer<String> reasons, Claims claims)
+      Turn turn,
+      Transport client,
+      String service,
+      Supplier<VersionNames> names,
+      Consumer<String> reasons,
+      Claims claims)
       throws InterruptedException {
     String said = "";
     ClientClock clock = client.clock();
@@ -47,7 +54,8 @@ public final class TurnWatch {
       String reason;
       Duration pause;
       try {
-        InstanceList list = InstanceList.next(client, service, cursor, wait);
+        InstanceList list =
+            InstanceList.next(client, service, cursor, wait).withDigests(names.get());
         pause = PAUSE_PER_INSTANCE.multipliedBy(Math.min(list.instances().size(), MAX_PAUSES));
         Turn.Decision decision = decide(turn, list, clock.nanos());
         claims.publish(turn.claim());

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.consulkv.directory.AtomicDirectory.Generation;
 import org.consulkv.folder.FolderWatch;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.rollout.Publication;
@@ -104,7 +105,10 @@ final class Change {
           after(place, preparation.stage(keys, it.wave(), files.needed()), own);
       case Preparation.Staged it when KeptFiles.isProven(own, keys.revision()) ->
           new Prepared(place, new Preparation.Ready(it.files(), it.wave()));
-      case Preparation.Staged it -> new Validating(place, start(() -> preparation.validate(it)));
+      case Preparation.Staged it -> {
+        Generation fallback = files.fallbackFiles();
+        yield new Validating(place, start(() -> preparation.validate(it, fallback)));
+      }
       case Preparation.Faulted it -> faulted(keys, it.reason());
       case Preparation.Ready _, Preparation.Refused _, Preparation.Stopped _ ->
           new Prepared(place, outcome);

@@ -107,8 +107,8 @@ public final class Configuration implements AutoCloseable {
     Publication blank =
         Publication.of(options.prefix(), process, options.takesTurns(), Revision.NONE, Waves.NONE);
     try {
-      FirstLoad.Result first = new FirstLoad(parts, client, blank).run(registration.name());
-      registration.addPublication(first.publication().toNotes());
+      FirstLoad.Result first = new FirstLoad(parts, client, blank).run();
+      registration.addPublication(preparation.notes(first.publication()));
       return new Configuration(parts, first);
     } catch (IOException e) {
       release(parts);

@@ -32,9 +32,7 @@ sealed interface FirstChoice {
     boolean hasProven =
         !Objects.requireNonNullElse(own.proven(), Revision.NONE).version().isEmpty();
     boolean needsNoTurn =
-        !own.takesTurns()
-            || newest.isUrgent()
-            || peers.proven().stream().anyMatch(it -> it.version().equals(version));
+        !own.takesTurns() || peers.proven().stream().anyMatch(it -> it.version().equals(version));
     if (needsNoTurn && !isRefused) {
       return new Newest();
     } else if (hasProven) {

@@ -47,9 +47,9 @@ final class FirstLoad {
   }
 
   /// @throws CommandError if there are no files that the program could start with
-  Result run(String service) throws IOException, InterruptedException {
+  Result run() throws IOException, InterruptedException {
     Optional<FolderWatch.Keys> newest = readKeys();
-    Copy files = newest.isEmpty() ? kept.orElseThrow() : choose(newest.get(), service);
+    Copy files = newest.isEmpty() ? kept.orElseThrow() : choose(newest.get());
     store.activate(files.generation());
     if (!files.version().equals(publication.loaded().version())) {
       publication = publication.loading(files.revision(), Waves.NONE);
@@ -70,21 +70,22 @@ final class FirstLoad {
   /// outage.
   private Optional<FolderWatch.Keys> readKeys() throws InterruptedException {
     try {
-      return Optional.of(watch.read());
+      return Optional.of(preparation.secret().applyTo(watch.read()));
     } catch (ClientError | CommandError e) {
+      watch.repeat();
       if (kept.isPresent()) {
         output.error("Starting with the files of the last run: " + e.getMessage());
         return Optional.empty();
       } else if (e instanceof ClientError error && (error.isTransient() || error.isRefusal())) {
         output.error("The program starts when the keys of -config can be read");
-        return Optional.of(watch.next());
+        return Optional.of(preparation.secret().next(watch));
       }
       throw new CommandError("Cannot read the keys of -config: " + e.getMessage());
     }
   }
 
-  private Copy choose(FolderWatch.Keys newest, String service) throws InterruptedException {
-    Peers peers = readPeers(service);
+  private Copy choose(FolderWatch.Keys newest) throws InterruptedException {
+    Peers peers = readPeers();
     publication = peers.adoptedBy(publication.inCluster(newest.cluster()), newest.retry());
     FirstChoice choice = FirstChoice.of(publication, newest, peers);
     if (choice instanceof FirstChoice.OfPeers ofPeers) {
@@ -108,12 +109,11 @@ final class FirstLoad {
     return prepare(newest).or(() -> kept).orElseThrow();
   }
 
-  private Peers readPeers(String service) throws InterruptedException {
+  private Peers readPeers() throws InterruptedException {
     while (true) {
       try {
         Duration limit = kept.isPresent() ? Duration.ZERO : PEER_RETRIES;
-        return Retries.during(
-            client, limit, () -> Peers.read(client, service, publication.prefix()));
+        return Retries.during(client, limit, preparation::readPeers);
       } catch (ClientError e) {
         output.error("Cannot read what other instances have proven or refused: " + e.text());
         if (kept.isPresent() || !(e.isTransient() || e.isRefusal())) {

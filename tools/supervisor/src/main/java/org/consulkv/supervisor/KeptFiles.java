@@ -99,6 +99,10 @@ final class KeptFiles {
     return fallback.revision();
   }
 
+  Generation fallbackFiles() {
+    return fallback.generation();
+  }
+
   boolean runsFallback() {
     return running.version().equals(fallback.version());
   }

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.consulkv.protocol.http.Transport;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.InstanceList;
 import org.consulkv.rollout.Publication;
@@ -17,11 +16,6 @@ import org.consulkv.rollout.Revision;
 /// @param loaded what they run, the earliest first
 record Peers(List<Revision> proven, List<Revision> loaded, List<Revision> refused) {
   static final Peers NONE = new Peers(List.of(), List.of(), List.of());
-
-  /// @throws org.consulkv.protocol.http.ClientError if the request fails
-  static Peers read(Transport client, String service, String prefix) {
-    return of(InstanceList.read(client, service), prefix);
-  }
 
   static Peers of(InstanceList list, String prefix) {
     List<Publication> all =

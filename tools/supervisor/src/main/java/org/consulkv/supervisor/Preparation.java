@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.directory.AtomicDirectory.Generation;
 import org.consulkv.folder.FolderWatch;
@@ -12,6 +13,8 @@ import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.rollout.Instance;
+import org.consulkv.rollout.InstanceList;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.consulkv.rollout.Turn;
@@ -57,6 +60,7 @@ final class Preparation {
   private final FileStore store;
   private final Transport client;
   private final String service;
+  private final FolderSecret secret;
   private final Output output;
 
   Preparation(
@@ -69,6 +73,7 @@ final class Preparation {
     this.store = store;
     this.client = client;
     this.service = service;
+    secret = new FolderSecret(client, options.prefix(), output);
     this.output = output;
   }
 
@@ -83,7 +88,7 @@ final class Preparation {
     private Place(FolderWatch.Keys keys, Publication own, Runnable wake) {
       this.keys = keys;
       this.wake = wake;
-      turn = new Turn(own, keys.revision(), keys.retry(), options.bake());
+      turn = new Turn(own, keys.revision(), keys.filesIndex(), keys.retry(), options.bake());
     }
 
     FolderWatch.Keys keys() {
@@ -99,7 +104,8 @@ final class Preparation {
       if (!options.takesTurns() || keys.isUrgent()) {
         return new Allowed(Waves.NONE);
       }
-      Turn.Verdict verdict = TurnWatch.await(turn, client, service, this::holdUp, this::setClaim);
+      Turn.Verdict verdict =
+          TurnWatch.await(turn, client, service, secret::names, this::holdUp, this::setClaim);
       isHeldUp = false;
       return switch (verdict) {
         case Turn.Go go -> new Allowed(go.wave());
@@ -119,7 +125,7 @@ final class Preparation {
     }
 
     private void holdUp(String reason) {
-      output.error("Configuration " + keys.revision().version() + " waits: " + reason);
+      output.error("Configuration " + name(keys.revision()) + " waits: " + reason);
       isHeldUp = true;
       wake.run();
     }
@@ -138,10 +144,51 @@ final class Preparation {
     return new Place(keys, own, wake);
   }
 
+  FolderSecret secret() {
+    return secret;
+  }
+
+  /// Returns the notes that carry a publication.
+  String notes(Publication own) {
+    return secret.names().notes(own);
+  }
+
+  String name(Revision revision) {
+    return secret.names().name(revision.version());
+  }
+
+  /// @throws ClientError if the request fails
+  Peers readPeers() {
+    return Peers.of(
+        InstanceList.read(client, service).withDigests(secret.names()), options.prefix());
+  }
+
+  /// Whether an operator has put the instance or its node into maintenance mode.
+  ///
+  /// @throws ClientError if the request fails
+  boolean isInMaintenance(Publication own) {
+    return InstanceList.read(client, service).instances().stream()
+        .filter(it -> it.publication() != null && it.publication().process().equals(own.process()))
+        .anyMatch(it -> it.state() == Instance.State.MAINTENANCE);
+  }
+
+  /// Whether another instance publishes this fault; false if the list cannot be read.
+  boolean isFaultOfPeer(String fault, Publication own) {
+    try {
+      return InstanceList.read(client, service).instances().stream()
+          .flatMap(it -> Stream.ofNullable(it.publication()))
+          .filter(it -> it.prefix().equals(own.prefix()) && !it.process().equals(own.process()))
+          .anyMatch(it -> it.fault().equals(fault));
+    } catch (ClientError e) {
+      output.error("Cannot read the faults of other instances: " + e.text());
+      return false;
+    }
+  }
+
   /// Returns none if they cannot be read; they keep publishing what they know.
   Peers peers() {
     try {
-      return Peers.read(client, service, options.prefix());
+      return readPeers();
     } catch (ClientError e) {
       output.error("Cannot read what other instances have refused: " + e.text());
       return Peers.NONE;
@@ -159,7 +206,16 @@ final class Preparation {
     }
   }
 
-  Outcome validate(Staged staged) throws InterruptedException {
+  /// A validator that also rejects the files on which the instance falls back has a local fault.
+  Outcome validate(Staged staged, Generation fallback) throws InterruptedException {
+    Outcome outcome = validate(staged);
+    return outcome instanceof Refused refused
+            && validate(new Staged(fallback, staged.wave())) instanceof Refused
+        ? new Faulted(refused.reason() + ", also for the former files")
+        : outcome;
+  }
+
+  private Outcome validate(Staged staged) throws InterruptedException {
     Validator validator = options.validation();
     try {
       Optional<Validator.Rejection> rejection =
@@ -183,12 +239,12 @@ final class Preparation {
 
   /// Logs a refusal, and returns the publication with it.
   Publication refuse(Publication own, Revision revision, Refused refused) {
-    say(revision, "is refused, and " + own.loaded().version() + " stays: " + refused.forLog());
+    say(revision, "is refused, and " + name(own.loaded()) + " stays: " + refused.forLog());
     return own.refusing(
         new Publication.Refusal(revision, refused.wave(), Publication.shortened(refused.reason())));
   }
 
   void say(Revision revision, String text) {
-    output.error("Configuration " + revision.version() + " " + Quoting.printable(text));
+    output.error("Configuration " + name(revision) + " " + Quoting.printable(text));
   }
 }

@@ -127,6 +127,22 @@ record Probation(Duration bake, Duration grace) {
     return phase instanceof Starting it && !it.failedBefore() && files == Standing.NEW;
   }
 
+  /// Whether a program that failed before has had its time, and says nothing about its files.
+  boolean isUndecided(Phase phase, Observed seen, long nowNanos) {
+    return phase instanceof Starting it
+        && it.failedBefore()
+        && seen.fails()
+        && seen.hasFallback()
+        && isOver(grace, it.sinceNanos(), nowNanos);
+  }
+
+  /// Whether a program that was restarted with its fallback has shown that it can start.
+  boolean hasStarted(Phase phase, Observed seen, long nowNanos) {
+    return seen.passes()
+        || (seen.life() == Life.LISTENING
+            && (!(phase instanceof Recovering it) || isOver(grace, it.sinceNanos(), nowNanos)));
+  }
+
   /// Returns the phase after a registration or a restore. The checks then have no result or an old
   /// one, which says nothing of the files.
   Phase afterLostResults(Phase phase, long nowNanos) {

@@ -15,6 +15,7 @@ import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.presence.ServiceRegistration;
 import org.consulkv.protocol.retry.Retries;
+import org.consulkv.rollout.Instance;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the registration of an instance follow the life of its program: critical while that
@@ -227,8 +228,27 @@ public final class SupervisedService implements AutoCloseable {
   }
 
   /// Removes the instance, and returns whether that has succeeded. It may be repeated.
+  ///
+  /// An operator's maintenance mode would go with the instance, and the next process would get
+  /// traffic. Such an instance stays registered, and critical.
   public boolean leave() {
+    if (isInMaintenance()) {
+      output.error("The instance stays registered, because it is in maintenance mode");
+      return end(
+          () -> registration.reportFailure("The program was stopped"),
+          "Error reporting the end of the program: ");
+    }
     return end(registration::deregister, "Error deregistering service: ");
+  }
+
+  private boolean isInMaintenance() {
+    try {
+      return !registration.isReplaced()
+          && registration.checks(client.forHints().withTimeout(LOOKUP_TIMEOUT)).stream()
+              .anyMatch(it -> Instance.isMaintenance(it) && !Instance.isRestart(it));
+    } catch (ClientError _) {
+      return false; // the deregistration reports an outage
+    }
   }
 
   /// Leaves the instance critical, with the reason as the output of its check.

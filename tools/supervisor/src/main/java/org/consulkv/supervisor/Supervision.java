@@ -54,8 +54,13 @@ final class Supervision {
   private Probation.Phase phase;
   private Publication publication;
 
-  /// What the agent has accepted; empty while that is unknown.
-  private Optional<Publication> published;
+  /// The notes that the agent has accepted; empty while that is unknown.
+  private Optional<String> published;
+
+  private Suspicion suspicion = new Suspicion.None();
+
+  /// Whether a check failed when the program got its files, or while it had postponed them.
+  private boolean wasFailing;
 
   private long peersReadNanos;
   private long generation;
@@ -68,7 +73,7 @@ final class Supervision {
     clock = parts.clock();
     files = first.files();
     publication = first.publication();
-    published = Optional.of(publication);
+    published = Optional.of(preparation.notes(publication));
     restart = new Restart(parts.registration(), parts.timing(), program, clock);
     probation = new Probation(parts.options().bake(), parts.timing().grace());
     change = new Change(preparation, files, clock, this::wake);
@@ -118,7 +123,7 @@ final class Supervision {
   private void followKeys() {
     try {
       while (true) {
-        arrived.set(parts.watch().next());
+        arrived.set(preparation.secret().next(parts.watch()));
         wake();
       }
     } catch (InterruptedException _) {
@@ -143,7 +148,7 @@ final class Supervision {
       return false;
     }
     Optional<ClientError> error = attempt(this::advanceChange);
-    record(fault.isEmpty() ? change.fault() : fault);
+    record(fault.isEmpty() ? change.fault() + suspicion.fault() : fault);
     if (error.isEmpty()) {
       error = attempt(this::report);
     }
@@ -180,9 +185,16 @@ final class Supervision {
       phase = probation.afterLostResults(phase, clock.nanos());
     }
     publication = publication.inCluster(keys.cluster()).retrying(keys.retry());
+    if (suspicion instanceof Suspicion.Postponed && !suspicion.holdsBack(revision)) {
+      suspicion = new Suspicion.None();
+      wasFailing = false;
+    }
     if (publication.loaded().version().equals(revision.version())) {
       publication = publication.keeping(revision);
       files.keep(revision);
+    } else if (suspicion.holdsBack(revision)
+        && !publication.isRefused(revision.version(), keys.retry())) {
+      publication = publication.stopping(null);
     } else if (!KeptFiles.isProven(publication, revision)
         && publication.isRefused(revision.version(), keys.retry())) {
       Publication.Refusal refusal = publication.refusal();
@@ -205,7 +217,12 @@ final class Supervision {
   ///
   /// @param lackedFiles whether the program may have failed because its files were deleted
   private boolean judge(boolean lackedFiles) throws IOException, InterruptedException {
-    Observed seen = observe(!(phase instanceof Probation.Settled) || publication.isHarmed());
+    Observed seen =
+        observe(
+            !(phase instanceof Probation.Settled)
+                || publication.isHarmed()
+                || !(suspicion instanceof Suspicion.None));
+    resolveSuspicion(seen);
     long registered = parts.registration().generation();
     if (registered != generation) {
       generation = registered;
@@ -222,9 +239,14 @@ final class Supervision {
             && publication.wave() != Waves.NONE
             && probation.yieldsToChange(phase, seen.files())) {
           withdraw();
+        } else if (publication.wave() != Waves.NONE
+            && !publication.isHarmed()
+            && probation.isUndecided(phase, seen, clock.nanos())) {
+          postpone("it fails with the former files too", seen);
         }
       }
       case Probation.Prove _ -> {
+        wasFailing = false;
         files.prove();
         publication = publication.proving(publication.loaded());
         phase = new Probation.Settled();
@@ -236,13 +258,75 @@ final class Supervision {
       }
       case Probation.GiveUp _ -> {
         program.stop(parts.timing().killAfter()); // the maintenance would hide it for good
+        excuse();
         throw new IOException("it does not listen with its former files either");
       }
       case Probation.End _ -> {
+        excuse();
         return false;
       }
     }
     return true;
+  }
+
+  private void resolveSuspicion(Observed seen) throws InterruptedException {
+    switch (suspicion) {
+      case Suspicion.Pending it when probation.hasStarted(phase, seen, clock.nanos()) -> refuse(it);
+      case Suspicion.Postponed it -> {
+        wasFailing |= seen.fails() && !(phase instanceof Probation.Recovering);
+        Duration pause = Suspicion.Postponed.PAUSE.plus(parts.options().bake());
+        if (clock.since(it.sinceNanos()).compareTo(pause) < 0) {
+          return;
+        } else if (isInMaintenance()) {
+          suspicion = new Suspicion.Postponed(it.revision(), it.reason(), clock.nanos());
+        } else {
+          suspicion = new Suspicion.None();
+          takeNewest();
+        }
+      }
+      case Suspicion.None _, Suspicion.Pending _ -> {}
+    }
+  }
+
+  private void refuse(Suspicion.Pending pending) {
+    suspicion = new Suspicion.None();
+    // A write that has left the files as they are must not look like one after the refusal.
+    Revision revision =
+        newest
+            .map(FolderWatch.Keys::revision)
+            .filter(pending::holdsBack)
+            .orElse(pending.revision());
+    publication = preparation.refuse(publication, revision, pending.refused());
+  }
+
+  /// Ends a suspicion when the program cannot start with its fallback either. The next instance
+  /// becomes the canary. If that ends in the same way, the version damages machines and is refused.
+  private void excuse() throws IOException, InterruptedException {
+    if (suspicion instanceof Suspicion.Pending it) {
+      String fault =
+          "the program starts neither with "
+              + preparation.name(it.revision())
+              + " nor with its former files";
+      if (preparation.isFaultOfPeer(fault, publication)) {
+        refuse(it);
+      } else {
+        preparation.say(it.revision(), "is not refused, because " + fault);
+        publication = publication.recovering();
+      }
+      change.drop();
+      publication = publication.faulting(fault);
+      record(fault);
+      Optional<ClientError> _ = attempt(() -> publish(publication)); // so does the last report
+    }
+  }
+
+  /// During an outage it counts as not in maintenance.
+  private boolean isInMaintenance() {
+    try {
+      return preparation.isInMaintenance(publication);
+    } catch (ClientError _) {
+      return false;
+    }
   }
 
   private Observed observe(boolean needsChecks) {
@@ -293,13 +377,38 @@ final class Supervision {
       throws IOException, InterruptedException {
     Revision failed = publication.loaded();
     var refused = new Preparation.Refused(verdict.reason(), verdict.output(), publication.wave());
-    publication = withFallback();
+    boolean runs = seen.life() == Life.LISTENING;
+    boolean failedAnyway = wasFailing;
+    wasFailing = false;
     if (lackedFiles) {
+      publication = withFallback();
       preparation.say(failed, "is tried again, because its files were missing");
+    } else if (seen.files() != Standing.REFUSED_ELSEWHERE && runs && failedAnyway) {
+      postpone(verdict.reason() + ", as it did with the former files", seen);
+      return;
+    } else if (seen.files() != Standing.REFUSED_ELSEWHERE && isInMaintenance()) {
+      postpone(verdict.reason() + " in maintenance mode", seen);
+      return;
+    } else if (runs) {
+      publication = preparation.refuse(withFallback(), failed, refused);
     } else {
-      publication = preparation.refuse(publication, failed, refused);
+      preparation.say(failed, "is given up: " + refused.forLog());
+      suspicion = new Suspicion.Pending(failed, refused);
+      publication = withFallback().withHarm(publication.isHarmed() || refused.wave() != Waves.NONE);
     }
+    fallBack(runs ? parts.options().reload() : null);
+  }
+
+  /// Returns to the fallback without a refusal.
+  private void postpone(String reason, Observed seen) throws IOException, InterruptedException {
+    preparation.say(publication.loaded(), "is tried again later, because " + reason);
+    suspicion = new Suspicion.Postponed(publication.loaded(), reason, clock.nanos());
+    wasFailing = false;
+    boolean wasHarmed = publication.isHarmed();
+    // The next canary must wait until the program has its fallback.
+    publication = withFallback().faulting(reason).withHarm(true);
     fallBack(seen.life() == Life.LISTENING ? parts.options().reload() : null);
+    publication = publication.withHarm(wasHarmed);
   }
 
   /// The files may be good, so they are not refused. The instance stays the only canary until it
@@ -321,8 +430,12 @@ final class Supervision {
   private void fallBack(@Nullable Signal signal) throws IOException, InterruptedException {
     record(publication.fault());
     recover(signal);
+    takeNewest(); // a newer change needs a new turn
+  }
+
+  private void takeNewest() throws InterruptedException {
     if (newest.isPresent()) {
-      take(newest.get()); // a newer change needs a new turn
+      take(newest.get());
     }
   }
 
@@ -385,6 +498,9 @@ final class Supervision {
       wake(); // the verdict on the running files comes first
       return;
     }
+    if (suspicion instanceof Suspicion.Pending) {
+      return; // so does that on the files before them
+    }
     boolean serves = seen.life() == Life.LISTENING;
     Signal signal = serves ? parts.options().reload() : null;
     if (signal == null) {
@@ -402,6 +518,7 @@ final class Supervision {
       }
       phase =
           probation.afterLoading(phase, seen, files.runsFallback(), signal != null, clock.nanos());
+      wasFailing |= phase instanceof Probation.Starting it && it.failedBefore();
       change.drop();
       preparation.say(
           revision, signal == null ? "is loaded by a restart" : "is loaded by a signal");
@@ -440,7 +557,7 @@ final class Supervision {
   }
 
   private void report() {
-    if (!published.equals(Optional.of(publication))) {
+    if (!published.equals(Optional.of(preparation.notes(publication)))) {
       publish(publication);
     }
     if (program.ended().isDone()) {
@@ -455,8 +572,9 @@ final class Supervision {
   /// Changes the publication only if the agent has accepted it.
   private void publish(Publication newer) {
     published = Optional.empty();
-    parts.registration().publish(newer.toNotes());
+    String notes = preparation.notes(newer);
+    parts.registration().publish(notes);
     publication = newer;
-    published = Optional.of(newer);
+    published = Optional.of(notes);
   }
 }

@@ -117,11 +117,43 @@ class TurnTest {
   }
 
   @Test
+  void aFailureThatBeganAfterTheChangeSkipsNoCanary() {
+    Publication trying = proven(1).loading(CHANGE, Waves.CANARY);
+    for (Instance first :
+        List.of(
+            instance(1, State.PASSING, proven(1)),
+            instance(1, State.PASSING, trying),
+            instance(1, State.FAILING, trying))) {
+      assertThat(new Turn(proven(2), CHANGE, BAKE).observe(List.of(first, failingLate()), 0))
+          .isInstanceOf(Turn.Wait.class);
+    }
+  }
+
+  @Test
+  void whenAllFailAfterTheChangeTheyTryItOneAtATime() {
+    var turn = new Turn(proven(2), CHANGE, BAKE);
+    Instance later = instance(3, State.FAILING, proven(3));
+    Instance earlier = instance(1, State.FAILING, proven(1));
+
+    assertThat(turn.observe(List.of(earlier, failingLate()), 0)).isInstanceOf(Turn.Wait.class);
+    assertThat(turn.observe(List.of(failingLate(), later), 0)).isEqualTo(new Turn.Claim());
+  }
+
+  @Test
+  void anInstanceThatFailsAfterTheChangeLoadsItWhenTheOthersHaveProvenIt() {
+    Instance first =
+        instance(1, State.PASSING, proven(1).loading(CHANGE, Waves.CANARY).proving(CHANGE));
+
+    assertThat(new Turn(proven(2), CHANGE, BAKE).observe(List.of(first, failingLate()), 0))
+        .isEqualTo(new Turn.Go(Waves.NONE));
+  }
+
+  @Test
   void losesItsTurnToALaterInstanceThatHasClaimedItUnlessThatIsAbsent() {
     Publication later = proven(3).claiming("1");
     Instance self = instance(2, State.PASSING, proven(2));
     var absent =
-        new Instance("node", "web3", 3, State.FAILING, "", later, false, false, true, false);
+        new Instance("node", "web3", 3, State.FAILING, "", later, false, false, true, false, 0);
     assertThat(afterClaim(second, List.of(self, absent), 0)).isEqualTo(new Turn.Go(Waves.CANARY));
 
     List<Instance> list = List.of(withClaim(self, second), instance(3, State.FAILING, later));
@@ -226,10 +258,20 @@ class TurnTest {
     return withCritical("service:web2:2", "web2", published, output);
   }
 
+  private static Instance failingLate() {
+    return withCritical("service:web2:2", "web2", proven(2), "500", CHANGE.index() + 1);
+  }
+
   private static Instance withCritical(
       String check, String service, Publication published, String output) {
+    return withCritical(check, service, published, output, OLD.index());
+  }
+
+  private static Instance withCritical(
+      String check, String service, Publication published, String output, long index) {
     JsonObject critical =
         new JsonObject()
+            .put("ModifyIndex", index)
             .put("CheckID", check)
             .put("ServiceID", service)
             .put("Status", "critical")

@@ -51,7 +51,7 @@ class FirstChoiceTest {
   }
 
   private static FirstChoice choice(Publication own, Peers peers, Revision retry) {
-    var newest = new FolderWatch.Keys(NEW, Map.of(), false, retry, "");
+    var newest = new FolderWatch.Keys(NEW, Map.of(), NEW.index(), false, retry, "");
     return FirstChoice.of(peers.adoptedBy(own, retry), newest, peers);
   }
 }

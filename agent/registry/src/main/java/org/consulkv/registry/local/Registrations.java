@@ -31,6 +31,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.PresenceOutput;
+import org.consulkv.ports.RestartReason;
 import org.consulkv.ports.Timers;
 import org.consulkv.registry.local.SavedJson.Heartbeat;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -190,8 +191,12 @@ public final class Registrations {
       }
     }
     boolean dropsChecks = !replacesChecks && holder.dropsChecksOf(former);
-    if (dropsChecks) {
-      state.check(Check.SERVICE_MAINTENANCE + service.id()).ifPresent(checks::add);
+    if (dropsChecks || (replacesChecks && registrant.id() != 0)) {
+      // A program that registers itself must not end the maintenance of an operator.
+      state
+          .check(Check.SERVICE_MAINTENANCE + service.id())
+          .filter(it -> dropsChecks || !RestartReason.matches(it.check().notes()))
+          .ifPresent(checks::add);
     }
     if (files != null) {
       if (origin == Origin.REMOTE) {

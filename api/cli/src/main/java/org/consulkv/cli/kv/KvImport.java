@@ -17,6 +17,7 @@ import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.folder.KeyFiles;
 import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
@@ -89,6 +90,11 @@ public final class KvImport extends ClientCommand {
         }
         if (WatchKeyNames.matches(entry.text("key"))) {
           terminal.hint("The keys of shared watches are not imported.");
+          progress.add(1);
+          continue;
+        }
+        if (KeyFiles.steersRollout(entry.text("key"))) {
+          terminal.hint("The keys .now and ..retry control a rollout, and are not imported.");
           progress.add(1);
           continue;
         }

@@ -45,14 +45,44 @@ class FolderWatchTest {
 
   @Test
   void isUrgentOnlyIfTheLastWriteHasChangedThatKey() throws InterruptedException {
-    answer(FIRST, 5, key(".now", 5), key("a", 4), key("..hidden", 1), key("x.md", 1));
+    answer(FIRST, 4, key("a", 4));
+    answer(after(4), 5, key(".now", 5), key("a", 4), key("..hidden", 1), key("x.md", 1));
     answer(after(5), 6, key(".now", 5), key("a", 6));
+    assertThat(watch.next().isUrgent()).isFalse();
 
     FolderWatch.Keys first = watch.next();
 
     assertThat(first.files()).containsOnlyKeys("a");
     assertThat(first.isUrgent()).isTrue();
     assertThat(watch.next().isUrgent()).isFalse();
+  }
+
+  @Test
+  void aCopyOfTheUrgentKeyIsNotUrgent() throws InterruptedException {
+    answer(FIRST, 4, key(".now", 4, "first"), key("a", 1), key("b", 1));
+    answer(after(4), 5, key(".now", 5), key("a", 5), key("b", 1));
+    answer(after(5), 6, key(".now", 6, "second"), key("a", 5), key("b", 1));
+    answer(after(6), 7, key(".now", 7), key("a", 5), key("b", 1));
+    answer(after(7), 8, key(".now", 8, "third"), key("a", 5));
+
+    assertThat(watch.read().isUrgent()).as("written before the start").isFalse();
+    assertThat(watch.read().isUrgent()).as("written with a file").isFalse();
+    assertThat(watch.read().isUrgent()).as("a new value, written alone").isTrue();
+    assertThat(watch.read().isUrgent()).as("a former value").isFalse();
+    assertThat(watch.read().isUrgent()).as("written with a deletion").isFalse();
+  }
+
+  @Test
+  void aCopyOfARetryVoidsNoLaterRefusal() throws InterruptedException {
+    String copy = key("..retry", 20, "bad one").replace("}", ",\"Flags\":7}");
+    answer(FIRST, 20, copy, key("a", 1));
+    answer(after(20), 30, key("..retry", 30, "bad one"), key("a", 30));
+
+    Revision retry = watch.read().retry();
+
+    assertThat(retry.voids(new Revision("bad", 7))).isTrue();
+    assertThat(retry.voids(new Revision("bad", 8))).isFalse();
+    assertThat(watch.read().retry().voids(new Revision("bad", 8))).isFalse();
   }
 
   @Test
@@ -129,9 +159,7 @@ class FolderWatchTest {
   }
 
   private void answerWithRetry(String request, String cluster, long index, String value) {
-    String retry =
-        key("..retry", index)
-            .replace("MQ==", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
+    String retry = key("..retry", index, value);
     agent.on(
         request,
         200,
@@ -146,6 +174,11 @@ class FolderWatchTest {
 
   private void answer(String request, long index, String... keys) {
     agent.on(request, 200, "[" + String.join(",", keys) + "]", "X-Consul-Index: " + index);
+  }
+
+  private static String key(String name, long index, String value) {
+    return key(name, index)
+        .replace("MQ==", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
   }
 
   private static String key(String name, long index) {

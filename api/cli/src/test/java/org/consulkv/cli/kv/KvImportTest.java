@@ -72,6 +72,15 @@ class KvImportTest {
   }
 
   @Test
+  void leavesOutTheKeysThatControlARollout() {
+    agent.on("PUT /v1/kv/web/a", 200, "true");
+    String data = "[{\"key\":\"web/..retry\"},{\"key\":\"web/.now\"},{\"key\":\"web/a\"}]";
+
+    assertThat(shell.run("kv", "import", data)).isZero();
+    assertThat(agent.requests()).hasSize(1);
+  }
+
+  @Test
   void writesManyKeysInTransactions() {
     agent.keepConnections().on("PUT /v1/txn", 200, "{}");
 

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,14 @@ public sealed interface ExtendedKvCommand extends Command {
   ///
   /// @param ttl zero for the one that the key has
   record Renew(Key key, Duration ttl) implements ExtendedKvCommand {}
+
+  /// Stores the [RolloutSecret], unless there is one.
+  record CreateSecret(String value) implements ExtendedKvCommand {
+    @Override
+    public int requiredVersion() {
+      return StateVersion.ROLLOUT_SECRET;
+    }
+  }
 
   /// Deletes keys that are due, the earliest first.
   record Expire(int limit) implements ExtendedKvCommand {}

@@ -55,6 +55,10 @@ public final class KvApply {
       case ExtendedKvCommand.Bind bind -> BindingApply.bind(txn, bind.key(), bind.binding());
       case ExtendedKvCommand.Report report -> BindingApply.report(txn, report);
       case ExtendedKvCommand.Renew renew -> ExpiryApply.renew(txn, renew.key(), renew.ttl());
+      case ExtendedKvCommand.CreateSecret secret -> {
+        RolloutSecret.create(txn, secret.value());
+        yield KvOutcome.DONE;
+      }
       case ExtendedKvCommand.Expire expire -> {
         ExpiryApply.due(txn, expire.limit()).forEach(key -> delete(txn, key));
         yield KvOutcome.DONE;

@@ -10,6 +10,7 @@ import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.radix.WatchSet;
 
 /// Records which tables clients have changed since the state was copied from a cluster that it
@@ -31,7 +32,7 @@ public final class CopyGuard {
       Table.of(27, RestoreCodec.CHANGES, Changes::index, SINGLETON);
 
   private static final List<Table<?>> NOT_COPIED =
-      List.of(UploadTable.TABLE, Activity.TABLE, ActivityStatus.TABLE);
+      List.of(UploadTable.TABLE, Activity.TABLE, ActivityStatus.TABLE, RolloutSecret.TABLE);
 
   private CopyGuard() {}
 

@@ -104,6 +104,7 @@ public record KeyScope(Key prefix) {
       case ExtendedKvCommand.Renew renew -> contains(renew.key());
       case TxnCommand txn -> txn.has(this::affects);
       case ExtendedKvCommand.Report _,
+          ExtendedKvCommand.CreateSecret _,
           ActivityCommand _,
           SessionCommand _,
           CatalogCommand _,

@@ -25,6 +25,7 @@ import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.restore.CopyGuard;
@@ -78,7 +79,8 @@ public final class Tables {
               ActivityStatus.TABLE,
               Claim.TABLE,
               Dismissal.TABLE,
-              FenceOffset.TABLE));
+              FenceOffset.TABLE,
+              RolloutSecret.TABLE));
 
   private Tables() {}
 }

@@ -68,6 +68,7 @@ public final class CommandGen {
                 new KvCommand.Lock(kv.key(), gen.bytes(300), gen.number(), text(gen)),
                 Duration.ofMillis(gen.below(9)),
                 null),
+        () -> new ExtendedKvCommand.CreateSecret("secret" + gen.below(9)),
         () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
         () ->
             new HistoryCommand.Rollback(

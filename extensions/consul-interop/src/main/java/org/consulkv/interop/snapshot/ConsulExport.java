@@ -52,6 +52,7 @@ import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.TreeScan;
@@ -80,6 +81,7 @@ public final class ConsulExport {
           Claim.TABLE,
           Dismissal.TABLE,
           FenceOffset.TABLE,
+          RolloutSecret.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,

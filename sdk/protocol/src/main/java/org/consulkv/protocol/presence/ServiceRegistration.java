@@ -79,7 +79,8 @@ public final class ServiceRegistration {
 
   /// Sends the definition. A new instance is critical, and an existing one may keep its status.
   ///
-  /// @param replacesChecks whether other checks of the instance go, including its maintenance mode
+  /// @param replacesChecks whether other checks of the instance go, except an operator's
+  ///   maintenance
   private void define(boolean replacesChecks) {
     registered &= !replacesChecks;
     generation.incrementAndGet();
@@ -216,9 +217,14 @@ public final class ServiceRegistration {
 
   /// Returns the checks of the instance as its agent has them, including its maintenance mode.
   public List<JsonObject> checks() {
+    return checks(limited());
+  }
+
+  /// As [#checks()], with the timeout and retries of another transport.
+  public List<JsonObject> checks(Transport agent) {
     String filter = "ServiceID == " + JsonWriter.compact(id);
     JsonObject checks =
-        registrant.mode().read(limited().get("/v1/agent/checks").param("filter", filter));
+        registrant.mode().read(agent.get("/v1/agent/checks").param("filter", filter));
     return checks.names().stream().map(checks::object).toList();
   }
 

@@ -34,6 +34,7 @@ import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.kv.GetFolderSecret;
 import org.consulkv.server.keyvalue.kv.KvListPage;
 import org.consulkv.server.keyvalue.kv.KvPage;
 import org.consulkv.server.keyvalue.kv.KvPermissions;
@@ -46,8 +47,8 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
 
-/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback` and
-/// `/v1/kv-purge`.
+/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback`,
+/// `/v1/kv-secret` and `/v1/kv-purge`.
 public final class KvRoutes {
   /// Denies a request before its required parameter is checked.
   private static final RouteGuard ROLLBACK =
@@ -216,6 +217,14 @@ public final class KvRoutes {
                     Parameter.ALL_KEYS,
                     Parameter.BREAK_LOCKS,
                     Parameter.MESSAGE),
+            routes
+                .at("/v1/kv-secret/{key}")
+                .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::secret)
+                .describe(
+                    "getFolderSecret",
+                    "Get the secret with which the readers of a folder name its versions",
+                    ApiType.STRING)
+                .documentsPermission("key:read"),
             routes
                 .at("/v1/kv-purge/{key}")
                 .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::purge)
@@ -432,6 +441,12 @@ public final class KvRoutes {
     refuseBinding(request.query());
     refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse");
     answer(request, new KvWrites.Renew(new Key(request.rest()), KvParameters.ttl(request.query())));
+  }
+
+  private static void secret(ApiRequest request) {
+    request.run(
+        new GetFolderSecret(new Key(request.rest())),
+        secret -> request.json(json -> json.writeString(secret)));
   }
 
   private void history(ApiRequest request) {

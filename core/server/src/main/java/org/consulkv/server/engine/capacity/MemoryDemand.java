@@ -40,7 +40,10 @@ enum MemoryDemand {
       case KvCommand kv -> of(kv);
       case ExtendedKvCommand.Write write -> larger(of(write.write()), of(write.binding()));
       case ExtendedKvCommand.Bind bind -> of(bind.binding());
-      case ExtendedKvCommand.Renew _, ExtendedKvCommand.Report _ -> UPKEEP;
+      case ExtendedKvCommand.Renew _,
+          ExtendedKvCommand.CreateSecret _,
+          ExtendedKvCommand.Report _ ->
+          UPKEEP;
       case HistoryCommand.Rollback _ -> DATA;
       case TxnCommand txn ->
           txn.operations().stream().map(MemoryDemand::of).reduce(NONE, MemoryDemand::larger);

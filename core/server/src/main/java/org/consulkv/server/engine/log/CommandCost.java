@@ -113,7 +113,11 @@ final class CommandCost {
   private static long of(ExtendedKvCommand command) {
     return switch (command) {
       case ExtendedKvCommand.Report report -> Math.min(report.results().size(), COSTLY - 1);
-      case ExtendedKvCommand.Write _, ExtendedKvCommand.Bind _, ExtendedKvCommand.Renew _ -> 1;
+      case ExtendedKvCommand.Write _,
+          ExtendedKvCommand.Bind _,
+          ExtendedKvCommand.Renew _,
+          ExtendedKvCommand.CreateSecret _ ->
+          1;
       case ExtendedKvCommand.Expire _ -> 1; // the leader limits the batch
     };
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.consulkv.rollout.Instance;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
@@ -17,6 +18,7 @@ import org.consulkv.simulator.machine.World;
 import org.consulkv.simulator.workload.rollout.Settings.Effect;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.kv.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the readers by the rules of `docs/guides/safe-changes.md`, from what their programs
@@ -31,16 +33,25 @@ final class Contract {
   /// A reader may act on a list that has been on its way for so long.
   private static final Duration LIST_AGE = Duration.ofSeconds(15);
 
-  /// What an instance without files says if it cannot get those that its peers have proven.
-  private static final String LOADS_NEWEST = "is loaded although no instance has proven it";
+  /// An instance without files gives up on the history after an outage of this length.
+  private static final Duration HISTORY_RETRIES = Duration.ofSeconds(9);
 
   /// What is true of one instance.
   private static final class Truth {
     /// What its program has read last; null while its supervisor is down.
     @Nullable Settings runs;
 
-    @Nullable Transcript output;
     boolean startedWithoutFiles;
+    long startedNanos;
+
+    /// Whether the history has had files that a peer has proven, all the time since its start.
+    boolean canFetchProven;
+
+    /// The versions that were written while it failed for another reason.
+    final Set<String> failedBefore = new HashSet<>();
+
+    /// Whether its program cannot start with any files.
+    boolean isBroken;
 
     /// Whether it has run good files for longer than the bake time, and has published that.
     boolean hasProven;
@@ -50,8 +61,7 @@ final class Contract {
 
     long loadedNanos;
 
-    /// When it was last out of discovery for another reason than a version, unless it has returned
-    /// and claimed a turn since.
+    /// When it was last in maintenance mode, unless it has returned and claimed a turn since.
     long idleNanos = -1;
 
     String claim = "";
@@ -88,7 +98,15 @@ final class Contract {
   private int valueChanges;
   private long leastPassing;
 
-  Contract(World world) {
+  /// The retries that guards have written. Any further write of one is a copy.
+  private final Set<String> genuineRetries = new HashSet<>();
+
+  private final boolean hasHistory;
+  private long restoreIndex;
+  private boolean wasRestored;
+
+  Contract(World world, boolean hasHistory) {
+    this.hasHistory = hasHistory;
     this.world = world;
   }
 
@@ -129,6 +147,8 @@ final class Contract {
     Truth truth = truth(id);
     return truth.runs != null
         && isHarmful(truth.runs)
+        && (!truth.failedBefore.contains(truth.runs.version())
+            || catalog.refusals().anyMatch(it -> it.version().equals(truth.runs.version())))
         && (truth.hasRunGoodFiles || !truth.isExcepted);
   }
 
@@ -142,24 +162,38 @@ final class Contract {
 
   void committed(Snapshot state) {
     String former = catalog.value(Settings.FILE);
+    List<Long> formerWrites = catalog.fileWrites();
     catalog = Catalog.of(state);
+    boolean isRestore = restoreIndex != 0 && restoreIndex != state.restoreIndex();
+    restoreIndex = state.restoreIndex();
+    wasRestored |= isRestore;
+    if (isRestore || !catalog.fileWrites().equals(formerWrites)) {
+      instances.forEach((id, truth) -> {
+        if (catalog.hasFailure(id) && (truth.runs == null || !isHarmed(truth))) {
+          truth.failedBefore.add(catalog.version());
+        }
+      });
+    }
+    instances.values().forEach(it -> it.canFetchProven &= historyHasProvenFiles());
     passing.put(world.nowNanos(), catalog.passing());
     leastPassing = Math.min(leastPassing, catalog.passing());
     if (!catalog.value(Settings.FILE).equals(former)) {
       valueChanges++;
       writtenNanos.put(catalog.value(Settings.FILE), world.nowNanos());
     }
-    if (catalog.key("..retry").filter(it -> it.modifyIndex() == state.index()).isPresent()) {
-      String version = catalog.value("..retry").split(" ", 2)[0];
+    Optional<KvEntry> retry = catalog.key("..retry");
+    if (retry.isPresent() && genuineRetries.add(catalog.value("..retry") + retry.get().flags())) {
+      String version = catalog.names().digest(catalog.value("..retry").split(" ", 2)[0]);
       world.reached(Rollouts.Situation.REFUSED_VERSION_RETRIED);
       retries.put(version, state.index());
       refusedNanos.remove(version);
       instances.values().forEach(it -> it.refused.remove(version));
     }
     catalog.instances().forEach(this::observe);
+    String digest = catalog.version(); // it would confirm a guess
     for (Check check : catalog.checks()) {
       world.check(
-          !(check.notes() + check.output()).contains(Settings.SECRET),
+          Stream.of(Settings.SECRET, digest).noneMatch((check.notes() + check.output())::contains),
           "rule 6: the check %s reveals a value",
           check.id());
     }
@@ -191,20 +225,36 @@ final class Contract {
   }
 
   private void noteIdleness(String id) {
-    Truth truth = truth(id);
-    boolean failsByItself =
-        catalog.isIn(id, Instance.State.FAILING)
-            && catalog.instance(id).filter(Instance::isOutOfContact).isEmpty()
-            && truth.runs != null
-            && !isHarmful(truth.runs);
-    if (failsByItself || catalog.isIn(id, Instance.State.MAINTENANCE)) {
-      truth.idleNanos = world.nowNanos();
+    if (catalog.isIn(id, Instance.State.MAINTENANCE)) {
+      truth(id).idleNanos = world.nowNanos();
     }
   }
 
-  void started(String id, boolean hasFiles, Transcript output) {
-    truth(id).startedWithoutFiles = !hasFiles;
-    truth(id).output = output;
+  /// A restore leaves the indexes that instances publish without a meaning.
+  private boolean historyHasProvenFiles() {
+    return hasHistory
+        && !wasRestored
+        && catalog.instances().stream()
+            .flatMap(it -> Stream.ofNullable(it.publication()))
+            .flatMap(it -> Stream.ofNullable(it.proven()))
+            .anyMatch(proven ->
+                proven.index() > 0
+                    && catalog.refusals().noneMatch(it -> it.version().equals(proven.version())));
+  }
+
+  void started(String id, boolean hasFiles) {
+    Truth truth = truth(id);
+    truth.startedWithoutFiles = !hasFiles;
+    truth.startedNanos = world.nowNanos();
+    truth.canFetchProven = historyHasProvenFiles();
+  }
+
+  void setBroken(String id, boolean isBroken) {
+    truth(id).isBroken = isBroken;
+  }
+
+  boolean isBroken(String id) {
+    return truth(id).isBroken;
   }
 
   void died(String id) {
@@ -214,7 +264,11 @@ final class Contract {
   /// Rule 1: an instance with proven files always has something to run.
   void gaveUp(String id, String reason) {
     world.trace().add(id, "ENDS: " + reason);
-    world.check(!truth(id).hasProven, "rule 1: %s has proven files, but ends: %s", id, reason);
+    world.check(
+        !truth(id).hasProven || isBroken(id),
+        "rule 1: %s has proven files, but ends: %s",
+        id,
+        reason);
   }
 
   /// Rule 3, when an instance validates a version.
@@ -235,11 +289,12 @@ final class Contract {
         settings);
   }
 
-  private static boolean takesNewest(Truth truth) {
+  /// Whether an instance without files has no way to get those that its peers have proven.
+  private boolean takesNewest(Truth truth) {
     return truth.startedWithoutFiles
         && truth.runs == null
-        && truth.output != null
-        && truth.output.says(LOADS_NEWEST);
+        && (!truth.canFetchProven
+            || world.nowNanos() - truth.startedNanos > HISTORY_RETRIES.toNanos());
   }
 
   /// Rules 1 to 3, when a program reads its files.
@@ -248,7 +303,9 @@ final class Contract {
     Truth truth = truth(id);
     noteIdleness(id);
     if (settings.isBad()) {
-      boolean wasIdle = truth.idleNanos >= writtenNanos.getOrDefault(settings.value(), 0L);
+      boolean wasIdle =
+          truth.failedBefore.contains(settings.version())
+              || truth.idleNanos >= writtenNanos.getOrDefault(settings.value(), 0L);
       truth.isExcepted = wasIdle || takesNewest(truth) || (truth.isExcepted && !truth.hasProven);
     } else {
       truth.isExcepted = false;

@@ -3,6 +3,7 @@ package org.consulkv.simulator.workload.rollout;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ final class ModelDisk implements FileStore {
   static final Path ROOT = Path.of("/config");
 
   private final Map<Generation, Settings> generations = new LinkedHashMap<>();
+  private final Set<String> activated = new HashSet<>();
   private @Nullable Generation current;
   private String memory = "";
   private int staged;
@@ -70,6 +72,12 @@ final class ModelDisk implements FileStore {
       throw new NoSuchFileException(files.path().toString());
     }
     current = files;
+    activated.add(files.path().toString());
+  }
+
+  /// Whether a program has been given these files.
+  boolean wasActive(Path folder) {
+    return activated.contains(folder.toString());
   }
 
   @Override

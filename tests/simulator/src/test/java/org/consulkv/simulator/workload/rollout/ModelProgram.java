@@ -2,7 +2,9 @@ package org.consulkv.simulator.workload.rollout;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.consulkv.process.Signal;
 import org.consulkv.simulator.machine.SimulatedProcess;
 import org.consulkv.simulator.workload.rollout.Settings.Effect;
@@ -30,7 +32,22 @@ final class ModelProgram implements SupervisedProgram {
   /// Rises with each load and end, and so voids the timers of the former files.
   private int epoch;
 
-  ModelProgram(SimulatedProcess supervisor, ModelDisk disk, Consumer<Settings> loads) {
+  /// The files with which it has started to listen; null while it does not.
+  private @Nullable Settings served;
+
+  private final Predicate<Settings> lacksDependency;
+  private final BooleanSupplier isBroken;
+
+  /// @param lacksDependency whether its check fails with these files, through no fault of theirs
+  /// @param isBroken whether it exits with any files
+  ModelProgram(
+      SimulatedProcess supervisor,
+      ModelDisk disk,
+      Consumer<Settings> loads,
+      Predicate<Settings> lacksDependency,
+      BooleanSupplier isBroken) {
+    this.lacksDependency = lacksDependency;
+    this.isBroken = isBroken;
     this.supervisor = supervisor;
     this.disk = disk;
     this.loads = loads;
@@ -54,14 +71,27 @@ final class ModelProgram implements SupervisedProgram {
     Settings settings = disk.read();
     epoch++;
     loads.accept(settings);
+    if (isBroken.getAsBoolean()) {
+      within(Duration.ofMillis(200), () -> exit(1));
+      return;
+    }
     within(
         Duration.ofSeconds(1),
         () -> {
           listens = true;
-          setHealthy(settings.effect() != Effect.FAILS_CHECK);
+          served = settings;
+          updateHealth();
         });
     if (settings.effect() == Effect.EXITS || settings.effect() == Effect.INVALID) {
       within(Duration.ofSeconds(4), () -> exit(1));
+    }
+  }
+
+  /// Call it when the dependency has failed or returned.
+  void updateHealth() {
+    if (supervisor.isAlive()) {
+      setHealthy(
+          served != null && served.effect() != Effect.FAILS_CHECK && !lacksDependency.test(served));
     }
   }
 
@@ -92,6 +122,7 @@ final class ModelProgram implements SupervisedProgram {
       epoch++;
       status = exitStatus;
       listens = false;
+      served = null;
       setHealthy(false);
       ended.complete(true);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.consulkv.ports.StartingOutput;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Signal;
@@ -52,7 +53,8 @@ final class Reader {
   private final Node agent;
   private final ModelDisk disk = new ModelDisk();
   private @Nullable SimulatedProcess process;
-  private int registrations;
+  private @Nullable ModelProgram lastProgram;
+  private Predicate<Settings> lacksDependency = _ -> false;
 
   Reader(String id, Deployment deployment, Contract contract) {
     this.id = id;
@@ -75,9 +77,18 @@ final class Reader {
     return agent;
   }
 
-  /// How often it has sent its definition, which ends a maintenance.
-  int registrations() {
-    return registrations;
+  /// Makes its check fail while it runs files that match.
+  void failWith(Predicate<Settings> files) {
+    lacksDependency = files;
+    if (lastProgram != null) {
+      lastProgram.updateHealth();
+    }
+  }
+
+  /// Returns the request to its [#agent] that begins or ends its maintenance mode.
+  Request maintenance(String enable) {
+    String target = "/v1/agent/service/maintenance/" + id + "?enable=" + enable;
+    return Request.put(target + (deployment.isAgentless() ? "&agentless" : ""), "");
   }
 
   boolean isRunning() {
@@ -102,7 +113,7 @@ final class Reader {
 
   private void run(Caller caller) {
     var output = new Transcript(caller.process());
-    contract.started(id, disk.current().isPresent(), output);
+    contract.started(id, disk.current().isPresent());
     Transport client = new SimulatedTransport(caller, it -> open(caller, it), TTL);
     RegistrationMode mode =
         deployment.isAgentless() ? RegistrationMode.AGENTLESS : RegistrationMode.DEFAULT;
@@ -115,7 +126,14 @@ final class Reader {
     try (var configuration =
         Configuration.load(options, timing, registration, client, disk, output)) {
       boolean isAnnounced = announce(registration);
-      var program = new ModelProgram(caller.process(), disk, it -> contract.loaded(id, it));
+      var program =
+          new ModelProgram(
+              caller.process(),
+              disk,
+              it -> contract.loaded(id, it),
+              it -> lacksDependency.test(it),
+              () -> contract.isBroken(id));
+      lastProgram = program;
       program.start();
       caller.process().spawn(() -> passWhenReady(caller, program, registration, isAnnounced));
       configuration.supervise(program, new CompletableFuture<>());
@@ -129,9 +147,6 @@ final class Reader {
   }
 
   private HttpCall open(Caller caller, Request request) {
-    if (request.target().startsWith("/v1/agent/service/register")) {
-      registrations++;
-    }
     List<Node> nodes = deployment.cluster().nodes();
     return caller.open(deployment.isAgentless() ? caller.random().pick(nodes) : agent, request);
   }
@@ -157,7 +172,9 @@ final class Reader {
 
   private Optional<Validator.Rejection> validate(Path folder) {
     Settings settings = disk.read(folder);
-    contract.tried(id, settings);
+    if (!disk.wasActive(folder)) {
+      contract.tried(id, settings);
+    }
     return settings.effect() == Settings.Effect.INVALID
         ? Optional.of(new Validator.Rejection("-validate exited with 1", settings.value()))
         : Optional.empty();

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.rollout.Instance;
 import org.consulkv.simulator.cluster.ClusterSettings;
+import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.Callers;
@@ -31,7 +32,8 @@ public final class Rollouts implements Workload {
     REFUSED_VERSION_RETRIED,
     GUARD_SUCCEEDED,
     GUARD_UNDID,
-    MAINTENANCE_KEPT
+    MAINTENANCE_KEPT,
+    DEPENDENCY_FAILED
   }
 
   /// Two of three seeds have the history, from which a new instance gets proven files.
@@ -62,7 +64,7 @@ public final class Rollouts implements Workload {
 
   @Override
   public void start(Callers callers, Caller operator) {
-    var judge = new Contract(operator.world());
+    var judge = new Contract(operator.world(), operator.cluster().clients().size() > 1);
     contract = judge;
     CommittedStates.observe(operator.cluster(), judge::committed);
     var deployment =
@@ -80,6 +82,7 @@ public final class Rollouts implements Workload {
                 + deployment.isAgentless()
                 + ", reload: "
                 + deployment.reloads());
+    operator.require(Request.put("/v1/kv/" + Settings.PREFIX + ".now", Team.LAST_EMERGENCY));
     String first = write(operator, Effect.GOOD, 0);
     for (int i = operator.random().pick(List.of(2, 3, 4, 4, 5, 8)); i > 0; i--) {
       readers.add(new Reader("rolled" + (readers.size() + 1), deployment, judge));
@@ -108,6 +111,11 @@ public final class Rollouts implements Workload {
         });
 
     requireWaves(operator, judge);
+    switch (operator.random().between(1, 3)) {
+      case 1 -> requireRepairOfAll(operator, judge);
+      case 2 -> requirePassingBrokenInstance(operator, judge);
+      default -> requirePassingMaintenance(operator, judge);
+    }
     requireRefusal(operator, judge);
     readers.forEach(Reader::kill);
   }
@@ -143,6 +151,56 @@ public final class Rollouts implements Workload {
             "rule 4: a good version took %d of %d instances out of discovery",
             out,
             readers.size());
+  }
+
+  /// A dependency has moved, and only new files have its address.
+  private void requireRepairOfAll(Caller operator, Contract judge) {
+    String repair = Effect.GOOD.value(1004);
+    readers.forEach(reader -> reader.failWith(it -> !it.value().equals(repair)));
+    awaitAll(operator, "the outage", it -> judge.catalog().probeFails(it.id()));
+    String _ = write(operator, Effect.GOOD, 1004);
+    awaitAll(operator, "rule 3, that a repair reaches all", it -> hasProven(it, repair));
+    readers.forEach(reader -> reader.failWith(_ -> false));
+  }
+
+  private void requirePassingBrokenInstance(Caller operator, Contract judge) {
+    Reader broken = operator.random().pick(List.of(readers.getFirst(), readers.getLast()));
+    judge.setBroken(broken.id(), true);
+    String good = write(operator, Effect.GOOD, 1005);
+    awaitAll(
+        operator,
+        "rule 4, that a good version passes an instance that cannot start",
+        it -> it.equals(broken) ? !it.isRunning() : hasProven(it, good));
+    judge.setBroken(broken.id(), false);
+    broken.start();
+    awaitAll(operator, "rule 4, that a good version reaches all", it -> hasProven(it, good));
+  }
+
+  private void requirePassingMaintenance(Caller operator, Contract judge) {
+    Reader flapping = operator.random().pick(readers);
+    String good = Effect.GOOD.value(1006);
+    setMaintenance(operator, flapping, "true&reason=" + Team.REASON);
+    String _ = write(operator, Effect.GOOD, 1006);
+    awaitAll(
+        operator,
+        "rule 4, that an instance in maintenance loads a good version",
+        it -> !it.equals(flapping) || judge.runs(it.id()).orElseThrow().value().equals(good));
+    operator.sleep(Duration.ofSeconds(4));
+    flapping.failWith(_ -> true);
+    operator.sleep(Duration.ofSeconds(4));
+    flapping.failWith(_ -> false);
+    awaitAll(
+        operator,
+        "rule 4, that a good version passes an instance in maintenance",
+        it -> it.equals(flapping) || hasProven(it, good));
+    operator.sleep(Reader.BAKE);
+    setMaintenance(operator, flapping, "false");
+    awaitAll(operator, "rule 4, that a good version reaches all", it -> hasProven(it, good));
+  }
+
+  private static void setMaintenance(Caller operator, Reader reader, String enable) {
+    Reply reply = operator.send(reader.agent(), reader.maintenance(enable), Duration.ofSeconds(30));
+    operator.world().check(reply.isOk(), "the maintenance of %s: %s", reader.id(), reply);
   }
 
   private void requireRefusal(Caller operator, Contract judge) {

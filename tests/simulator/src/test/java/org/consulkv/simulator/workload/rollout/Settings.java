@@ -12,6 +12,7 @@ record Settings(String version, String value) {
   static final String SERVICE = "rolled";
   static final String PREFIX = "config/rolled/";
   static final String FILE = "app.conf";
+  static final String NOTES = "notes.txt";
 
   /// Is part of each value, and of nothing that is published.
   static final String SECRET = "hunter2";

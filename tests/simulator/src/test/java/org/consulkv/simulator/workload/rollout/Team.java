@@ -1,15 +1,21 @@
 package org.consulkv.simulator.workload.rollout;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.folder.KvWrite;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.SimulationRandom;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.rollout.Settings.Effect;
+import org.consulkv.state.kv.KvEntry;
 
 /// The people and pipelines of a service, who write its keys and handle its instances in any order.
 ///
@@ -20,6 +26,9 @@ final class Team {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   static final String REASON = "by-the-operator";
+
+  /// The value that `.now` has from before the instances started.
+  static final String LAST_EMERGENCY = "last year";
 
   private final Caller caller;
   private final Caller operator;
@@ -32,6 +41,12 @@ final class Team {
 
   /// The instances that have had a maintenance. A late request of one could end a second.
   private final List<Reader> maintained = new ArrayList<>();
+
+  /// The indexes before each step, to which it may roll back.
+  private final List<Long> points = new ArrayList<>();
+
+  /// The retries that an export may contain.
+  private final List<KvEntry> retries = new ArrayList<>();
 
   private int versions;
   private int chores;
@@ -62,10 +77,19 @@ final class Team {
                 this::comment,
                 this::restart,
                 this::addInstance,
+                this::importOldExport,
+                this::rollBack,
+                () -> meanwhile(this::failChecks),
+                () -> {
+                  write();
+                  meanwhile(this::failChecks);
+                },
                 () -> meanwhile(this::maintain),
                 () -> meanwhile(this::lock),
                 () -> meanwhile(this::fillDisk))));
     for (int i = random.between(6, 14); i > 0; i--) {
+      points.add(contract.catalog().index());
+      contract.catalog().key("..retry").ifPresent(retries::add);
       random.pick(steps).run();
       pause();
     }
@@ -114,13 +138,49 @@ final class Team {
   /// Makes a new version with the effect of the present one.
   private void comment() {
     if (versions < MAX_VERSIONS) {
-      put("notes.txt", "comment " + ++versions);
+      put(Settings.NOTES, "comment " + ++versions);
     }
   }
 
   private void put(String name, String value) {
     announce("writes " + name + ": " + value);
     caller.send(Request.put("/v1/kv/" + Settings.PREFIX + name, value));
+  }
+
+  /// Writes a value with copies of the control keys. Other flags make `.now` a write.
+  private void importOldExport() {
+    String value = nextValue();
+    announce("imports " + value);
+    List<JsonObject> operations = new ArrayList<>();
+    operations.add(set(Settings.FILE, value.getBytes(UTF_8), 0));
+    operations.add(set(".now", LAST_EMERGENCY.getBytes(UTF_8), points.size()));
+    if (!retries.isEmpty()) {
+      KvEntry retry = random.pick(retries);
+      operations.add(set("..retry", retry.valueBytes(), retry.flags()));
+    }
+    caller.send(Request.put("/v1/txn", JsonWriter.compact(operations)));
+  }
+
+  private static JsonObject set(String name, byte[] value, long flags) {
+    return KvWrite.operation(Settings.PREFIX + name, value, flags, "");
+  }
+
+  private void rollBack() {
+    long point = random.pick(points);
+    announce("rolls back to " + point);
+    caller.send(Request.put("/v1/kv-rollback/" + Settings.PREFIX + "?recurse&at=" + point, ""));
+  }
+
+  /// A dependency of one instance or of all fails, whatever files they run.
+  private void failChecks() {
+    caller.sleep(random.between(Duration.ofMillis(1), Duration.ofSeconds(5)));
+    List<Reader> hit = random.chance(0.6) ? List.copyOf(readers) : List.of(random.pick(readers));
+    announce("fails the dependency of " + hit.stream().map(Reader::id).toList());
+    caller.world().reached(Rollouts.Situation.DEPENDENCY_FAILED);
+    hit.forEach(it -> it.failWith(_ -> true));
+    pause();
+    announce("repairs the dependency");
+    hit.forEach(it -> it.failWith(_ -> false));
   }
 
   private void writeGuarded() {
@@ -149,7 +209,10 @@ final class Team {
   }
 
   private void restart() {
-    Reader reader = random.pick(readers);
+    restart(random.pick(readers));
+  }
+
+  private void restart(Reader reader) {
     announce("restarts " + reader.id());
     reader.kill();
     caller.sleep(random.between(Duration.ofMillis(100), Duration.ofSeconds(10)));
@@ -194,7 +257,7 @@ final class Team {
     }
   }
 
-  /// Rule 6. A registration, a restore and the restart of the agent are no part of a rollout.
+  /// Rule 6. A restore and the restart of the agent are no part of a rollout.
   private void maintain() {
     Reader reader = random.pick(readers);
     if (maintained.contains(reader)) {
@@ -203,17 +266,18 @@ final class Team {
     maintained.add(reader);
     announce("begins the maintenance of " + reader.id());
     boolean isSettled = contract.catalog().instance(reader.id()).isPresent();
-    int registrations = reader.registrations();
     long restore = caller.cluster().restoreIndex();
     Optional<AgentProcess> agent = reader.agent().process();
     boolean isOn = setMaintenance(reader, "true&reason=" + REASON).isOk();
     pause();
+    if (random.chance(0.5)) {
+      restart(reader);
+    }
     pause();
     Reply checks = caller.send(reader.agent(), Request.get("/v1/agent/checks"), TIMEOUT);
     if (isOn
         && isSettled
         && checks.isOk()
-        && registrations == reader.registrations()
         && restore == caller.cluster().restoreIndex()
         && agent.equals(reader.agent().process())) {
       String id = "_service_maintenance:" + reader.id();
@@ -234,10 +298,6 @@ final class Team {
   }
 
   private Reply setMaintenance(Reader reader, String enable) {
-    String target = "/v1/agent/service/maintenance/" + reader.id() + "?enable=" + enable;
-    return caller.send(
-        reader.agent(),
-        Request.put(target + (deployment.isAgentless() ? "&agentless" : ""), ""),
-        TIMEOUT);
+    return caller.send(reader.agent(), reader.maintenance(enable), TIMEOUT);
   }
 }
