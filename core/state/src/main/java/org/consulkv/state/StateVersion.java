@@ -104,6 +104,10 @@ public final class StateVersion {
   /// The state has a secret for the versions that instances publish. Since 3.0.0.
   public static final int ROLLOUT_SECRET = 6;
 
+  /// The history marks the keys that end with their session, and a rollback skips them. Since
+  /// 3.0.0.
+  public static final int EPHEMERAL_KEYS = 6;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

@@ -3,6 +3,7 @@ package org.consulkv.cli.kv;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,6 +49,16 @@ record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
     SortedSet<String> deletions = new TreeSet<>(keys.values().keySet());
     deletions.removeAll(values.keySet());
     return new KeyEdits(keys, new SyncPlan(keys.values(), writes, deletions, 0, flags));
+  }
+
+  /// Leaves these keys as they are.
+  KeyEdits without(Set<String> names) {
+    SortedMap<String, byte[]> writes = new TreeMap<>(plan.writes());
+    writes.keySet().removeAll(names);
+    SortedSet<String> deletions = new TreeSet<>(plan.deletions());
+    deletions.removeAll(names);
+    return new KeyEdits(
+        keys, new SyncPlan(plan.before(), writes, deletions, plan.kept(), plan.flags()));
   }
 
   static CommandError hiddenKeys(String prefix, String option) {

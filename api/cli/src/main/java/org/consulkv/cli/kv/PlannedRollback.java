@@ -3,8 +3,10 @@ package org.consulkv.cli.kv;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -60,15 +62,21 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
     }
     SyncedPrefix past = KeyEdits.read(client, prefix, Long.toString(at), scope.names());
     KeyEdits edits = KeyEdits.of(keys, past.values(), past.flags());
-    return new PlannedRollback(edits, describe(client, edits, at));
+    return confirmed(client, edits, at);
   }
 
-  private static JsonObject describe(Client client, KeyEdits edits, long at) {
+  /// Keeps the edits that the server's own rollback would make too. Only it knows which keys end
+  /// with their session.
+  private static PlannedRollback confirmed(Client client, KeyEdits proposed, long at) {
+    Set<String> skipped = new HashSet<>();
     List<JsonObject> changes = new ArrayList<>();
     long locked = 0;
     Optional<String> endedLock = Optional.empty();
-    for (String name : edits.plan().names()) {
-      JsonObject ofKey = previewOf(client, edits.keys().prefix() + name, Long.toString(at));
+    for (String name : proposed.plan().names()) {
+      JsonObject ofKey = previewOf(client, proposed.keys().prefix() + name, Long.toString(at));
+      if (ofKey.objects("Changes").isEmpty()) {
+        skipped.add(name);
+      }
       locked += ofKey.number("Locked");
       if (endedLock.isEmpty() && !ofKey.text("EndedLock").isEmpty()) {
         endedLock = Optional.of(ofKey.text("EndedLock"));
@@ -80,6 +88,7 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
       changes.sort(Comparator.comparingInt(change -> LOSSES_FIRST.indexOf(change.text("Change"))));
       changes.subList(Math.min(changes.size(), MAX_CHANGES), changes.size()).clear();
     }
+    KeyEdits edits = proposed.without(skipped);
     JsonObject preview =
         new JsonObject()
             .put("At", at)
@@ -88,7 +97,7 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
             .put("Deleted", edits.plan().deletions().size())
             .put("Locked", locked);
     endedLock.ifPresent(key -> preview.put("EndedLock", key));
-    return preview.put("Changes", changes);
+    return new PlannedRollback(edits, preview.put("Changes", changes));
   }
 
   /// The empty name is no key, so it stands for all.

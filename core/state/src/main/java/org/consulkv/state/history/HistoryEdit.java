@@ -4,20 +4,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Index;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryUsage.Eviction;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.HeldLocks;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
@@ -25,6 +29,9 @@ import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 
 /// Adds and drops changes for one command, and keeps the totals. The changes of a key are always
@@ -62,6 +69,10 @@ final class HistoryEdit {
 
   /// The bindings that the current command has replaced; null until they are needed.
   private @Nullable Map<Key, Binding> replacedBindings;
+
+  /// The sessions that the current command has ended, and that delete their keys; null until they
+  /// are needed.
+  private @Nullable Set<SessionId> endedSessions;
 
   HistoryEdit(Transaction txn, HistoryUsage usage, HistoryTables.Status status) {
     this.txn = txn;
@@ -103,7 +114,8 @@ final class HistoryEdit {
             before,
             formerTtlNanos(key),
             deletedBinding(key),
-            deleted);
+            deleted,
+            wasEphemeral(before));
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
     addedBytes += change.bytes();
@@ -165,6 +177,26 @@ final class HistoryEdit {
     usage.clear();
     usage.load(txn, evictableIndex);
     lastMillis = nowMillis;
+  }
+
+  /// Whether an entry from before the current command was to end with its session.
+  private boolean wasEphemeral(@Nullable KvEntry before) {
+    if (before == null || before.holder() == null || txn.version() < StateVersion.EPHEMERAL_KEYS) {
+      return false;
+    }
+    if (txn.first(SessionTable.ID, before.holder()).isPresent()) {
+      return HeldLocks.isEphemeral(txn, before);
+    }
+    if (endedSessions == null) {
+      endedSessions = new HashSet<>();
+      for (Change change : txn.changesOfCommand(SessionTable.TABLE, _ -> true)) {
+        if (change.before() instanceof Session ended
+            && ended.behavior() == Session.Behavior.DELETE) {
+          endedSessions.add(ended.id());
+        }
+      }
+    }
+    return endedSessions.contains(before.holder());
   }
 
   /// The TTL that a key had before the current command.

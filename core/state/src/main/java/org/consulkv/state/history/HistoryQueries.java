@@ -218,13 +218,23 @@ public final class HistoryQueries {
 
   /// The TTL that the key's version at this index had when it was replaced; zero if it had none.
   static Duration replacedTtl(StateView view, Key key, long index) {
-    long ttlNanos = 0;
+    return Duration.ofNanos(
+        firstChangeAfter(view, key, index).map(UndoRecord::ttlNanos).orElse(0L));
+  }
+
+  /// Whether the key has changed since this index, at which it was to end with its session.
+  static boolean wasEphemeral(StateView view, Key key, long index) {
+    return firstChangeAfter(view, key, index).filter(UndoRecord::ephemeral).isPresent();
+  }
+
+  private static Optional<UndoRecord> firstChangeAfter(StateView view, Key key, long index) {
+    UndoRecord first = null;
     for (UndoRecord change = newest(view, key, KvApply.entry(view, key).orElse(null));
         change != null && change.index() > index;
         change = previous(view, change)) {
-      ttlNanos = change.ttlNanos();
+      first = change;
     }
-    return Duration.ofNanos(ttlNanos);
+    return Optional.ofNullable(first);
   }
 
   /// The checks with which the key that existed at this index was deleted.

@@ -127,7 +127,7 @@ public final class HistoryTables {
     hash = RowHasher.mix(hash, row.previousIndex());
     hash = RowHasher.mix(hash, row.timeMillis());
     hash = RowHasher.mix(hash, row.ttlNanos());
-    hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
+    hash = RowHasher.mix(hash, (row.deleted() ? 1 : 0) | (row.ephemeral() ? 2 : 0));
     hash = RowHasher.mix(hash, row.message().hashCode());
     if (!row.authorName().isEmpty()) { // other rows have the hash that release 2.0 computes
       hash = RowHasher.mix(hash, row.authorName().hashCode());

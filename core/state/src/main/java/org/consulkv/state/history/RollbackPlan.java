@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consulkv.state.Index;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.HeldLocks;
@@ -55,6 +56,9 @@ public record RollbackPlan(long index, List<Step> steps) {
     for (Key key : recurse ? changedSince(view, scope, index) : List.of(scope)) {
       KvEntry past = HistoryQueries.get(view, key, index).orElse(null);
       KvEntry current = KvApply.entry(view, key).orElse(null);
+      if (isEphemeral(view, key, current, past, index)) {
+        continue;
+      }
       if (past == null && current != null) {
         steps.add(new Step(key, current, null, Duration.ZERO, null));
       } else if (past != null
@@ -65,6 +69,17 @@ public record RollbackPlan(long index, List<Step> steps) {
       }
     }
     return new RollbackPlan(index, steps);
+  }
+
+  /// Whether the key ends with a session, now or at the index. It then says that a process is
+  /// alive, which no rollback can change; and restored without its session, it would stay for ever.
+  private static boolean isEphemeral(
+      StateView view, Key key, @Nullable KvEntry current, @Nullable KvEntry past, long index) {
+    return view.version() >= StateVersion.EPHEMERAL_KEYS
+        && ((current != null && HeldLocks.isEphemeral(view, current))
+            || (past != null
+                && past.holder() != null
+                && HistoryQueries.wasEphemeral(view, key, index)));
   }
 
   /// Whether the key, or any with the prefix, was changed after an index. True for one in the

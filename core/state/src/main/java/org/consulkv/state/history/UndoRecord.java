@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param binding the checks that were deleted with `before`; null if it had none, or the key
 ///   stayed
 /// @param deleted whether the key did not exist afterwards
+/// @param ephemeral whether `before` was held by a session that deletes its keys when it ends
 public record UndoRecord(
     Key key,
     long sequence,
@@ -32,7 +33,8 @@ public record UndoRecord(
     @Nullable KvEntry before,
     long ttlNanos,
     @Nullable Binding binding,
-    boolean deleted) {
+    boolean deleted,
+    boolean ephemeral) {
   /// Upper bound for the objects of a record and its nodes in both trees and in [HistoryUsage].
   static final int OVERHEAD_BYTES = 640;
 
@@ -57,7 +59,8 @@ public record UndoRecord(
         before,
         ttlNanos,
         binding,
-        deleted);
+        deleted,
+        ephemeral);
   }
 
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so

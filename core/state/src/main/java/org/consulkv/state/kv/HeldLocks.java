@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consulkv.state.StateView;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionTable;
 
@@ -27,6 +28,15 @@ public final class HeldLocks {
   public static boolean endsByWrite(StateView view, KvEntry entry, Duration ttl) {
     boolean startsToExpire = !ttl.isZero() && ExpiryTables.ttl(view, entry.key()).isZero();
     return (entry.holder() != null && startsToExpire) || listsHolder(view, entry);
+  }
+
+  /// Whether a current entry is deleted when its session ends.
+  public static boolean isEphemeral(StateView view, KvEntry entry) {
+    return entry
+        .session()
+        .flatMap(id -> view.first(SessionTable.ID, id, WatchSet.NONE))
+        .filter(session -> session.behavior() == Session.Behavior.DELETE)
+        .isPresent();
   }
 
   /// Returns a locked key with this prefix, without visiting the others.
