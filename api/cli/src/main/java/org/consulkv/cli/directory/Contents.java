@@ -99,6 +99,9 @@ final class Contents {
       }
       case Node.Branch branch when depth == Node.MAX_DEPTH ->
           throw MalformedFile.tooDeep(branch.line());
+      // Traefik turns on TLS with "tls: {}". A whole file without settings makes no key.
+      case Node.Branch branch when depth > 0 && branch.children().isEmpty() ->
+          flatten(name, new Node.Scalar(branch.line(), ""), file, depth);
       case Node.Branch branch ->
           branch
               .children()

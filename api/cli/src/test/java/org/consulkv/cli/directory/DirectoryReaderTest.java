@@ -41,12 +41,19 @@ class DirectoryReaderTest {
   void expandsJsonAndKeepsTheNotationOfNumbers() throws IOException {
     write(
         "d/a.json",
-        "\uFEFF{\"n\": 1.10,\t\"l\": [true, {\"x\": null}], \"e\": {}, \"p/q\": \"é\"}");
+        "\uFEFF{\"n\": 1.10,\t\"l\": [true, {\"x\": null}], \"e\": {}, \"f\": [], \"p/q\": \"é\"}");
     write("s.JSON", "\"text\"");
     write("other.txt", "{");
     assertThat(read())
         .containsExactly(
-            "d/a/l/0=true", "d/a/l/1/x=", "d/a/n=1.10", "d/a/p/q=é", "other.txt={", "s=text");
+            "d/a/e=",
+            "d/a/f=",
+            "d/a/l/0=true",
+            "d/a/l/1/x=",
+            "d/a/n=1.10",
+            "d/a/p/q=é",
+            "other.txt={",
+            "s=text");
   }
 
   @Test
