@@ -3,8 +3,10 @@ package org.consulkv.app;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
@@ -16,9 +18,12 @@ import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.ExpiryTables.Deadline;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the keys with a prefix from the rows of a snapshot, with their TTLs and checks.
+/// Collects the keys with a prefix from the rows of a snapshot, with their TTLs and checks. It
+/// omits those that end with their session, because an import would make them permanent.
 ///
 /// Threading: confined to one thread.
 final class SavedKeys {
@@ -26,6 +31,7 @@ final class SavedKeys {
   private final Map<Key, KvEntry> entries = new TreeMap<>();
   private final Map<Key, String> ttls = new HashMap<>();
   private final Map<Key, Binding> bindings = new HashMap<>();
+  private final Set<SessionId> deletingSessions = new HashSet<>();
 
   SavedKeys(String prefix) {
     this.prefix = Bytes.utf8(prefix);
@@ -38,6 +44,8 @@ final class SavedKeys {
       case Deadline deadline when isWanted(deadline.key()) ->
           ttls.put(deadline.key(), GoDuration.format(Duration.ofNanos(deadline.ttlNanos())));
       case BoundKey bound when isWanted(bound.key()) -> bindings.put(bound.key(), bound.binding());
+      case Session session when session.behavior() == Session.Behavior.DELETE ->
+          deletingSessions.add(session.id());
       case null, default -> {}
     }
   }
@@ -47,7 +55,10 @@ final class SavedKeys {
   }
 
   List<SavedKey> toList() {
-    return entries.values().stream().map(this::saved).toList();
+    return entries.values().stream()
+        .filter(entry -> entry.session().filter(deletingSessions::contains).isEmpty())
+        .map(this::saved)
+        .toList();
   }
 
   private SavedKey saved(KvEntry entry) {

@@ -194,7 +194,13 @@ class TypicalMistakesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"members", "catalog services", "catalog nodes", "kv get -keys", "kv export"})
+      strings = {
+        "members",
+        "catalog services",
+        "catalog nodes",
+        "kv get -keys",
+        "kv export -partial"
+      })
   void saysThatAccessControlHidesResults(String command) {
     assertThat(run(secured, command)).contains("hide results", "Pass a token with -token");
     assertThat(run(secured, command + " -token=anonymous")).contains("hide results that the token");

@@ -20,6 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Threading: one thread for each connection. The requests may be read after the command has ended.
 public final class FakeAgent implements AutoCloseable {
+  /// Tells our agents from Consul's. It is answered as by ours, and not recorded.
+  public static final String PROBE = "GET /v1/kv-renew/probe";
+
   private static final String ANY = "*";
 
   private final ServerSocket listener;
@@ -30,8 +33,10 @@ public final class FakeAgent implements AutoCloseable {
   private final List<String> heads = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
   private volatile boolean keepsConnections;
+  private volatile boolean isConsul;
 
   public FakeAgent() {
+    on(PROBE, 405, "");
     try {
       listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
@@ -58,6 +63,13 @@ public final class FakeAgent implements AutoCloseable {
   /// Prepares the response to all other requests, which is 404 by default.
   public FakeAgent otherwise(int status, String body) {
     return on(ANY, status, body);
+  }
+
+  /// Records the [#PROBE], and answers it as Consul does.
+  public FakeAgent asConsul() {
+    isConsul = true;
+    answers.remove(PROBE);
+    return on(PROBE, 404, "");
   }
 
   /// Leaves a request without a response until the client closes its connection.
@@ -118,7 +130,9 @@ public final class FakeAgent implements AutoCloseable {
         String body = new String(in.readNBytes(length(head)), StandardCharsets.UTF_8);
         String request = head.substring(0, head.indexOf(" HTTP/1.1"));
         heads.add(head);
-        requests.add(body.isEmpty() ? request : request + " " + body);
+        if (isConsul || !request.equals(PROBE)) {
+          requests.add(body.isEmpty() ? request : request + " " + body);
+        }
         if (hanging.contains(request)) {
           in.transferTo(OutputStream.nullOutputStream());
         } else {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; requests may be sent from several threads.
 public final class Client implements Transport {
+  /// Our agents answer a GET with 405, or with 403 if it is blocked. Consul's answer with 404.
+  static final String PROBE = "/v1/kv-renew/probe";
+
   final ClientConfig config;
   final AgentAddress target;
   final @Nullable Duration timeout;
@@ -120,6 +123,22 @@ public final class Client implements Transport {
 
   public boolean usesTls() {
     return target.tls();
+  }
+
+  /// Asks the agent whether it is one of consul-kv. That needs no permission and no leader.
+  ///
+  /// @param feature what an agent of Consul would silently ignore, such as `-ttl`
+  /// @throws ClientError if it is not, or does not answer
+  public void requireExtension(String feature) {
+    try (Response response = new Request(this, "GET", PROBE).send()) {
+      if (response.status() == 404) {
+        throw new ClientError(
+            feature
+                + " needs an agent of consul-kv, and HashiCorp Consul would ignore it. Nothing was"
+                + " done; remove it, or use another -http-addr");
+      }
+      response.expect(405, 403);
+    }
   }
 
   /// Whether requests name a datacenter.

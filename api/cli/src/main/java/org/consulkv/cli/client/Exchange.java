@@ -42,7 +42,8 @@ final class Exchange {
   private static final Duration REFUSAL_WAIT = Duration.ofMinutes(1);
 
   /// Commands read these before their query, so they do not count as results.
-  private static final List<String> PREPARATIONS = List.of("/v1/agent/self", "/v1/agent/services");
+  private static final List<String> PREPARATIONS =
+      List.of("/v1/agent/self", "/v1/agent/services", Client.PROBE);
 
   private static final String EMPTY_OR_JSON = "(?s)\\s*|true\\s?|false|null\\s?|[\\[{\"].*";
 

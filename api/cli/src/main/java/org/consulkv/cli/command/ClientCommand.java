@@ -49,6 +49,11 @@ public abstract class ClientCommand extends Command {
     int status;
     client.startReuse();
     try {
+      flags.given().stream()
+          .map(FlagSet.Given::flag)
+          .filter(Flag::needsExtension)
+          .findFirst()
+          .ifPresent(flag -> client.requireExtension("-" + flag.name()));
       status = run(arguments, addressed(client), terminal);
       recordUse(client);
       noteHiddenResults(client, terminal);

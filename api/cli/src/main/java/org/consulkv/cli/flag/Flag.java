@@ -22,6 +22,7 @@ public final class Flag {
   private final List<String> values = new ArrayList<>(1);
   private String defaultValue = "";
   private String variable = "";
+  private boolean isExtension;
   private volatile boolean used;
 
   Flag(String name, FlagKind kind, String valueName, String description, String section) {
@@ -44,6 +45,19 @@ public final class Flag {
   public Flag orVariable(String name) {
     variable = name;
     return this;
+  }
+
+  /// Declares that an agent of Consul would ignore what the flag sends, and report success.
+  @CheckReturnValue
+  public Flag asExtension() {
+    isExtension = true;
+    return this;
+  }
+
+  /// Whether the command line asks for something that an agent of Consul would ignore. This does
+  /// not count as a use.
+  public boolean needsExtension() {
+    return isExtension && differsFromDefault();
   }
 
   public String name() {
@@ -147,7 +161,11 @@ public final class Flag {
   /// Whether the command line asks for something else than the default, and the command has not
   /// used it.
   boolean isWithoutEffect() {
-    if (used || values.isEmpty()) {
+    return !used && differsFromDefault();
+  }
+
+  private boolean differsFromDefault() {
+    if (values.isEmpty()) {
       return false;
     }
     String value = values.get(values.size() - 1);

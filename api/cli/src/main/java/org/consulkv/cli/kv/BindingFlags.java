@@ -27,42 +27,68 @@ final class BindingFlags {
   private final List<Flag> switches;
 
   BindingFlags(FlagSet flags) {
-    named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check");
+    named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check").asExtension();
     agentless =
-        flags.list(
-            "agentless-check", "ID", "Binds the key to a check of an instance with no agent");
+        flags
+            .list("agentless-check", "ID", "Binds the key to a check of an instance with no agent")
+            .asExtension();
     deleteAfter =
-        flags.string(
-            "delete-after", "DURATION", "Deletes the key once it has been critical this long");
+        flags
+            .string(
+                "delete-after", "DURATION", "Deletes the key once it has been critical this long")
+            .asExtension();
     probeFrom =
-        flags.string(
-            "probe-from", "WHO", "Where the check runs: agent (the one you call) or servers");
+        flags
+            .string(
+                "probe-from", "WHO", "Where the check runs: agent (the one you call) or servers")
+            .asExtension();
     targets =
         List.of(
-            flags.string(
-                "http", "URL", "Adds an HTTP check of this URL, as in http://{value}/ready"),
-            flags.string("tcp", "HOST:PORT", "Adds a TCP check of this address; accepts {value}"),
-            flags.string(
-                "grpc", "HOST:PORT", "Adds a gRPC check of this address; accepts {value}"));
+            flags
+                .string("http", "URL", "Adds an HTTP check of this URL, as in http://{value}/ready")
+                .asExtension(),
+            flags
+                .string("tcp", "HOST:PORT", "Adds a TCP check of this address; accepts {value}")
+                .asExtension(),
+            flags
+                .string("grpc", "HOST:PORT", "Adds a gRPC check of this address; accepts {value}")
+                .asExtension());
     ownValues =
         List.of(
-            flags.string(
-                "check-ttl", "DURATION", "Adds a TTL check that needs a heartbeat this often"),
-            flags.string(
-                "interval", "DURATION", "Check interval for -http, -tcp or -grpc; 10s if omitted"),
-            flags.string("timeout", "DURATION", "Health check timeout"),
-            flags.string(
-                "expect-status", "CODES", "Status codes that pass the -http check, as in 200,204"),
-            flags.string(
-                "expect-body", "REGEXP", "Pattern that the -http response body must match"),
-            flags.string(
-                "reject-body", "REGEXP", "Pattern that the -http response body must not match"),
-            flags.string(
-                "grace", "DURATION", "Grace period in which a new check's failures are ignored"));
+            flags
+                .string(
+                    "check-ttl", "DURATION", "Adds a TTL check that needs a heartbeat this often")
+                .asExtension(),
+            flags
+                .string(
+                    "interval",
+                    "DURATION",
+                    "Check interval for -http, -tcp or -grpc; 10s if omitted")
+                .asExtension(),
+            flags.string("timeout", "DURATION", "Health check timeout").asExtension(),
+            flags
+                .string(
+                    "expect-status",
+                    "CODES",
+                    "Status codes that pass the -http check, as in 200,204")
+                .asExtension(),
+            flags
+                .string("expect-body", "REGEXP", "Pattern that the -http response body must match")
+                .asExtension(),
+            flags
+                .string(
+                    "reject-body", "REGEXP", "Pattern that the -http response body must not match")
+                .asExtension(),
+            flags
+                .string(
+                    "grace", "DURATION", "Grace period in which a new check's failures are ignored")
+                .asExtension());
     switches =
         List.of(
-            flags.toggle("tls-skip-verify", "Accepts any certificate from the checked server"),
-            flags.toggle("grpc-use-tls", "Connects to -grpc with TLS"),
+            flags
+                .toggle("tls-skip-verify", "Accepts any certificate from the checked server")
+                .asExtension(),
+            flags.toggle("grpc-use-tls", "Connects to -grpc with TLS").asExtension(),
             flags.toggle("no-checks", "Removes all checks from the key"));
   }
 

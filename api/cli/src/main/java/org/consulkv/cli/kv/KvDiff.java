@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// `consul kv diff`.
 public final class KvDiff extends ClientCommand {
   private final Flag from =
-      flags.string(
-          "from",
-          "POINT",
-          "Point in history of the old values; without it, the last change is shown");
+      flags
+          .string(
+              "from",
+              "POINT",
+              "Point in history of the old values; without it, the last change is shown")
+          .asExtension();
   private final Flag to =
       flags.string("to", "POINT", "Point in history of the new values").byDefault("now");
   private final Flag recurse =

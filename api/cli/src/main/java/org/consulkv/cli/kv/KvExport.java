@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.WatchKeyNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Download;
@@ -24,7 +25,9 @@ import org.consulkv.cli.snapshot.SnapshotFile;
 import org.consulkv.cli.snapshot.StateReader;
 import org.consulkv.cli.snapshot.StateReader.SavedKey;
 import org.consulkv.folder.KvPair;
+import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -34,6 +37,8 @@ import org.consulkv.protocol.json.JsonWriter;
 /// `consul kv export`.
 public final class KvExport extends ClientCommand {
   private final Flag noChecks = flags.toggle("no-checks", "Omits the checks of keys");
+  private final Flag partial =
+      flags.toggle("partial", "Omits the keys that the token may not read, instead of failing");
 
   private final Flag snapshot =
       flags.string("snapshot", "FILE", "Reads the keys from this snapshot, without an agent");
@@ -52,10 +57,12 @@ public final class KvExport extends ClientCommand {
         "Prints keys as JSON for \"consul kv import\"",
         """
         Each entry has the key, its flags, its value in Base64, and its TTL and checks
-        if it has any. Without PREFIX, the command exports all keys that the token may
-        read. It fails if the token may not see the checks of one of them.
+        if it has any. Without PREFIX, the command exports all keys. It fails if the
+        token may not read one of them, or its checks.
+
         With -snapshot, it reads a backup in either format. That needs no token, and
-        memory only for the keys with the prefix.
+        memory only for the keys with the prefix. It omits the keys of sessions with
+        Behavior=delete, which an import would make permanent.
         """,
         "consul kv export app/ > app.json",
         "consul kv export -snapshot=backup.snap app/ | consul kv import -");
@@ -76,6 +83,15 @@ public final class KvExport extends ClientCommand {
       progress.step("Downloading");
       try (Response response = Download.of(KvPair.orExplained(request.send()));
           var bindings = new ExportedBindings(client, prefix)) {
+        if (!partial.isOn() && mayBePartial(client, prefix)) {
+          throw new CommandError(
+              "Error! Permission denied: the token may not read all keys under "
+                  + Quoting.go(prefix)
+                  + ". Use a token that may, or -partial to export the others",
+              client.hasToken()
+                  ? List.of()
+                  : List.of("Pass a token with -token or CONSUL_HTTP_TOKEN."));
+        }
         Stream<KvPair> pairs =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
                 .map(pair -> Objects.requireNonNull(pair));
@@ -83,6 +99,19 @@ public final class KvExport extends ClientCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  /// Call it after the list was requested. An agent tells only callers with a token that it has
+  /// hidden keys. For others, the preview of a rollback shows whether a rule could hide any: it
+  /// needs to read the whole prefix, which the agent checks even if it has no history.
+  private static boolean mayBePartial(Client client, String prefix) {
+    if (client.hasToken()) {
+      return client.usage().hasHiddenResults();
+    }
+    Request preview = client.get("/v1/kv-rollback/" + PercentEncoding.key(prefix));
+    try (Response response = preview.param("recurse", "").param("at", "now").send()) {
+      return response.hasKind(FailureKind.FORBIDDEN);
+    }
   }
 
   /// Prints nothing before the checksums of the file are verified.
@@ -103,8 +132,8 @@ public final class KvExport extends ClientCommand {
     }
     if (keys.isEmpty()) {
       terminal.hint(
-          "The snapshot has no key with this prefix. \"consul snapshot inspect -kvdetails FILE\""
-              + " lists its folders.");
+          "The snapshot has no key with this prefix to export. \"consul snapshot inspect -kvdetails"
+              + " FILE\" lists its folders.");
     }
     return ExitCode.OK;
   }

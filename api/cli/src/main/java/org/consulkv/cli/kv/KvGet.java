@@ -34,24 +34,30 @@ public final class KvGet extends ClientCommand {
           .byDefault("/");
 
   private final Flag at =
-      flags.string("at", "POINT", "Reads the state at this point in the history");
+      flags.string("at", "POINT", "Reads the state at this point in the history").asExtension();
   private final Flag ttl =
-      flags.toggle("ttl", "Prints the remaining lifetime instead of the value");
+      flags.toggle("ttl", "Prints the remaining lifetime instead of the value").asExtension();
   private final Flag passing =
-      flags.toggle("passing", "Treats keys as missing unless all their checks pass");
+      flags.toggle("passing", "Treats keys as missing unless all their checks pass").asExtension();
   private final Flag raw =
       flags.toggle("raw", "Prints exactly the bytes of the value, without a final line break");
-  private final Flag count = flags.toggle("count", "Prints only the number of results");
+  private final Flag count =
+      flags.toggle("count", "Prints only the number of results").asExtension();
 
   /// They are sent as parameters of the same name.
   private final List<Flag> listFlags =
       List.of(
-          flags.string(
-              "filter", "EXPRESSION", "Lists only keys that match, such as 'JSON.port > 1024'"),
-          flags.string("depth", "N", "Descends at most N levels below the prefix"),
-          flags.string(
-              "limit", "N", "Stops after N results, and prints a cursor on standard error"),
-          flags.string("cursor", "CURSOR", "Continues a list that -limit has truncated"));
+          flags
+              .string(
+                  "filter", "EXPRESSION", "Lists only keys that match, such as 'JSON.port > 1024'")
+              .asExtension(),
+          flags.string("depth", "N", "Descends at most N levels below the prefix").asExtension(),
+          flags
+              .string("limit", "N", "Stops after N results, and prints a cursor on standard error")
+              .asExtension(),
+          flags
+              .string("cursor", "CURSOR", "Continues a list that -limit has truncated")
+              .asExtension());
 
   private final OutputFormat format = outputFormat();
 
@@ -108,7 +114,7 @@ public final class KvGet extends ClientCommand {
           ? terminal.fail("Error! -ttl requires a single key")
           : printTtl(client, request, key, terminal);
     }
-    boolean allNames = keys.isOn() && recurse.isOn() && !separator.isSet() && !hasListFlags();
+    boolean allNames = keys.isOn() && recurse.isOn() && !separator.isSet();
     if (!allNames && (keys.isOn() || hasListFlags()) && !separator.text().isEmpty()) {
       request.param("separator", separator.text());
     }

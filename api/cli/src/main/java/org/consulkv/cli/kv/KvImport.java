@@ -80,7 +80,7 @@ public final class KvImport extends ClientCommand {
       }
       String origin = InputFiles.originOf(arguments.getFirst());
       InputStream checked = progress.reading("Checking", data.rewind(), data.size());
-      long keys = check(TextFiles.asUtf8(checked, origin), bindings);
+      long keys = check(TextFiles.asUtf8(checked, origin), bindings, client);
       progress.step("Importing", Progress.Unit.KEYS, keys);
       var writer = new ImportWriter(client, terminal, progress, prefix.text(), keys);
       var entries = JsonReader.elements(TextFiles.asUtf8(data.rewind(), origin));
@@ -137,14 +137,19 @@ public final class KvImport extends ClientCommand {
 
   /// Accepts only the format of `consul kv export`, and only checks that can be imported. Returns
   /// the number of keys.
-  private long check(InputStream data, ImportedBindings bindings) {
+  private long check(InputStream data, ImportedBindings bindings, Client client) {
     JsonReader.Elements entries = JsonReader.elements(data);
     boolean valid = entries.isArray();
+    boolean hasExtensions = false;
     long keys = 0;
     for (; entries.hasNext(); keys++) {
       if (!(entries.next() instanceof JsonObject entry && isEntry(entry))) {
         valid = false;
-      } else if (bindings.of(entry) != null && !KvWrite.fitsInPath(prefix.text())) {
+        continue;
+      }
+      boolean hasChecks = bindings.of(entry) != null;
+      hasExtensions |= hasChecks || !JsonObject.textOf(entry.find("ttl")).isEmpty();
+      if (hasChecks && !KvWrite.fitsInPath(prefix.text())) {
         // Keys with checks are written by transactions, for which the agent cleans no path.
         throw new CommandError(
             "Error! -prefix must not start with a slash, or have a part that is empty, . or ..");
@@ -152,6 +157,9 @@ public final class KvImport extends ClientCommand {
     }
     if (!valid) {
       throw new JsonError(EXPECTED);
+    }
+    if (hasExtensions) {
+      client.requireExtension("the \"ttl\" or \"binding\" of a key");
     }
     return keys;
   }

@@ -24,8 +24,9 @@ public final class KvLs extends ClientCommand {
   private static final int PIECE_CHARS = 1 << 16;
 
   private final Flag depth =
-      flags.string("depth", "N", "Descends at most N levels below the prefix");
-  private final Flag passing = flags.toggle("passing", "Lists only keys whose checks all pass");
+      flags.string("depth", "N", "Descends at most N levels below the prefix").asExtension();
+  private final Flag passing =
+      flags.toggle("passing", "Lists only keys whose checks all pass").asExtension();
   private final OutputFormat format = outputFormat();
 
   public KvLs() {

@@ -46,9 +46,11 @@ public final class KvPut extends ClientCommand {
   private final Flag session = flags.string("session", "ID", "Session for -acquire and -release");
 
   private final Flag ttl =
-      flags.string("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
+      flags
+          .string("ttl", "DURATION", "Deletes the key after this time unless it is renewed")
+          .asExtension();
   private final Flag fence =
-      flags.toggle("fence", "With -acquire, prints the lock's fencing number");
+      flags.toggle("fence", "With -acquire, prints the lock's fencing number").asExtension();
   private final Flag message = MessageFlag.declare(flags);
   private final BindingFlags binding = new BindingFlags(flags);
   private final GuardFlags guard = new GuardFlags(flags);
@@ -105,6 +107,9 @@ public final class KvPut extends ClientCommand {
     }
     if (hasMisplacedOptions()) {
       return refuseOptionAsValue(arguments, terminal);
+    }
+    if (modifyIndex.isSet() && !cas.isOn()) {
+      return terminal.fail("Cannot specify -modify-index without -cas!");
     }
     String key = arguments.get(0);
     byte[] value =

@@ -39,7 +39,9 @@ public final class KvWatch extends ClientCommand {
   private static final long MAX_RETRY_SECONDS = 2;
 
   private final Flag passing =
-      flags.toggle("passing", "Treats keys as deleted while one of their checks does not pass");
+      flags
+          .toggle("passing", "Treats keys as deleted while one of their checks does not pass")
+          .asExtension();
   private final Flag initial = flags.toggle("initial", "Starts with a line for each existing key");
   private final OutputFormat format = outputFormat();
   private final ClientClock clock;

@@ -8,6 +8,8 @@ final class MessageFlag {
   private MessageFlag() {}
 
   static Flag declare(FlagSet flags) {
-    return flags.string("message", "TEXT", "Reason for the change, which the history keeps");
+    return flags
+        .string("message", "TEXT", "Reason for the change, which the history keeps")
+        .asExtension();
   }
 }

@@ -36,7 +36,8 @@ public interface StateReader {
   /// @param health its checks as in `GET /v1/kv-health`, without results; null if it has none
   record SavedKey(String key, Bytes value, long flags, String ttl, @Nullable JsonObject health) {}
 
-  /// Returns the keys with a prefix, in order. Only these are kept in memory.
+  /// Returns the keys with a prefix, in order, except those that end with their session. Only keys
+  /// with the prefix are kept in memory.
   ///
   /// @throws IOException if the data is invalid; the message says why
   List<SavedKey> keys(InputStream state, String prefix) throws IOException;

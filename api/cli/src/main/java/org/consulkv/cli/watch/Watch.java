@@ -140,6 +140,10 @@ public final class Watch extends ClientCommand {
     refuseFlagsOfOtherTypes();
     checkExtensions(arguments);
     requireAgent(client);
+    if (spec.type().startsWith("key")
+        && (spec.passingOnly() || !spec.state().isEmpty() || !spec.filter().isEmpty())) {
+      client.requireExtension("selecting keys by their health or by a filter");
+    }
     try (var interrupt = InterruptHandler.exitsWith(ExitCode.OK)) {
       WatchHandler handler = handler(arguments, terminal);
       if (handler instanceof ScriptHandler script) {

@@ -169,15 +169,16 @@ public final class ConsulImport {
     }
   }
 
-  /// Passes on the keys of a file, except those of other namespaces and partitions.
-  public static void scanKeys(InputStream state, Consumer<KvEntry> visitor) throws IOException {
+  /// Passes on the keys and sessions of a file, except those of other namespaces and partitions.
+  public static void scanKeys(InputStream state, Consumer<Object> visitor) throws IOException {
     var records = new RecordReader(state);
     try {
       while (records.next()) {
-        if (records.type() == RecordType.KEY.number) {
+        boolean isKey = records.type() == RecordType.KEY.number;
+        if (isKey || records.type() == RecordType.SESSION.number) {
           RecordFields in = RecordFields.of(records.value());
           if (in.otherScope().isEmpty()) {
-            visitor.accept(StoreRecords.key(in));
+            visitor.accept(isKey ? StoreRecords.key(in) : StoreRecords.session(in));
           }
         }
       }
