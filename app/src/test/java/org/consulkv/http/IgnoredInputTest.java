@@ -25,6 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IgnoredInputTest {
   private static final String IGNORED = "X-Consul-Ignored-Parameters";
 
+  /// The paths whose writes refuse unknown parameters.
+  private static final String NOT_IN_CONSUL =
+      "/v1/(kv-|agent/restart|health/outages|catalog/maintenance|snapshot/follow"
+          + "|operator/(token-limit|upgrade|consul-clients)).*";
+
   /// One place handles each of these for all routes, and has its own tests.
   private static final Set<String> COMMON =
       Set.of(
@@ -142,6 +147,15 @@ class IgnoredInputTest {
         operations.stream()
             .filter(other -> other.path.startsWith(operation.path.substring(0, 9)))
             .forEach(other -> foreign.removeAll(other.names()));
+      }
+      if (!operation.method.equals("GET") && operation.path.matches(NOT_IN_CONSUL)) {
+        foreign.removeAll(COMMON);
+        for (String name : foreign) {
+          Answer answer = api.send("unknown", operation.method, operation.path + "?" + name, "");
+          assertThat(answer.status()).as(operation.id).isEqualTo(400);
+          assertThat(answer.text()).contains("parameter " + name);
+        }
+        continue;
       }
       for (int i = 0; i < foreign.size(); i += 16) {
         List<String> some = foreign.subList(i, Math.min(i + 16, foreign.size()));

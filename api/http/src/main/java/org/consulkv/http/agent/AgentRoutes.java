@@ -96,6 +96,7 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
         .describe("leaveCluster", "Leave the cluster and stop the agent");
     routes
         .at("/v1/agent/restart")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.LONG_RUNNING)
         .on("PUT", RouteGuard.AGENT_WRITE, this::restart)
         .describe("restartAgent", "Stop the agent for a graceful restart")

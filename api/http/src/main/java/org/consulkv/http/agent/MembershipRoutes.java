@@ -40,14 +40,14 @@ public record MembershipRoutes(Agent agent, Executor mayBlock) {
 
   private void join(ApiRequest request) {
     String address = request.restText();
-    boolean wan = namesWan(request);
+    boolean wan = namesWan(request) && request.query().hasUnlessFalse(Parameter.WAN);
     change(request, () -> agent.join(address, wan));
   }
 
   private void forceLeave(ApiRequest request) {
     String node = request.restText();
-    boolean prune = request.query().has(Parameter.PRUNE);
-    boolean wan = request.query().has(Parameter.WAN);
+    boolean prune = request.query().hasUnlessFalse(Parameter.PRUNE);
+    boolean wan = request.query().hasUnlessFalse(Parameter.WAN);
     String token = request.effectiveToken();
     change(request, () -> agent.forceLeave(node, prune, wan, token));
   }

@@ -21,6 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
@@ -30,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Ensures that no query parameter is silently without effect. A parameter has an effect where a
-/// route declares it. One that selects an excluded feature is refused, and any other is reported,
-/// because clients send the same options to all endpoints.
+/// route declares it. One that selects an excluded feature is refused, and so is one without which
+/// a write may do more than its caller meant. Any other is reported, because clients send the same
+/// options to all endpoints.
 ///
 /// Threading: thread-safe.
 public final class QueryParameters {
@@ -73,6 +76,12 @@ public final class QueryParameters {
           Parameter.DETAILS,
           Parameter.PASSING_KEY);
 
+  /// Any write accepts these, besides [#COMMON]. Other code checks the values of the scopes.
+  private static final Set<String> SCOPES = Set.of("ns", "partition");
+
+  /// A write does the same without these.
+  private static final Set<String> REMARKS = Set.of("note", "reason", "pretty");
+
   private static final int MAX_REPORTED = 16;
 
   /// Bounded by the number of routes times the number of known parameters.
@@ -101,7 +110,7 @@ public final class QueryParameters {
 
   /// Notes the parameters without effect in the call, for the header of its response.
   ///
-  /// @throws org.consulkv.server.engine.error.ApiException if one selects an excluded feature
+  /// @throws org.consulkv.server.engine.error.ApiException if one is refused
   public void check(ApiRequest request) {
     Route route = request.route();
     Route.Method method = Objects.requireNonNull(route.method(request.head().methodName()));
@@ -111,6 +120,9 @@ public final class QueryParameters {
           String name = sent.equals("datacenter") ? "dc" : sent;
           if (!name.equals("token") && !hasEffect(name, route, method, request.query())) {
             refuseExcluded(name, value);
+            if (!method.name().equals("GET")) {
+              refuseInWrite(name, value, request, method);
+            }
             report(name, request);
           }
         });
@@ -164,6 +176,29 @@ public final class QueryParameters {
     if (feature != null && !isLocal) {
       throw ApiRequest.badRequest(
           "Bad request: Invalid query parameter: \"" + name + "\" - consul-kv excludes " + feature);
+    }
+  }
+
+  /// Refuses any unknown parameter on our own routes. On Consul's, clients must keep working, so it
+  /// refuses only a known one in the wrong case, such as `CAS`.
+  private static void refuseInWrite(
+      String name, String value, ApiRequest request, Route.Method method) {
+    String lower = Ascii.lower(name);
+    String refusal =
+        "This request does not support the parameter "
+            + (PLAIN_NAME.matcher(name).matches() ? name : Quoting.go(name));
+    boolean changesNothing =
+        REMARKS.contains(lower)
+            || (lower.equals("dc") && value.equals(request.head().agentDatacenter()));
+    if (!changesNothing && hasEffect(lower, request.route(), method, request.query())) {
+      throw ApiRequest.badRequest(refusal + ": write its name in lower case");
+    }
+    if (request.route().has(Route.Trait.NOT_IN_CONSUL)
+        && !SCOPES.contains(name)
+        && !EXCLUDED.containsKey(name)
+        && COMMON.stream().noneMatch(common -> common.key().equals(name))) {
+      throw ApiRequest.badRequest(
+          refusal + ", and changed nothing; /v1/agent/openapi.json lists its parameters");
     }
   }
 

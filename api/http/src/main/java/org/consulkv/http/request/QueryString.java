@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
@@ -18,6 +19,8 @@ import org.consulkv.server.format.text.GoNumberParser;
 /// Threading: immutable, so thread-safe.
 public final class QueryString {
   public static final QueryString EMPTY = new QueryString("", new String[0], 0);
+
+  private static final Set<String> FALSE = Set.of("false", "f", "0", "no", "off");
 
   private final String target;
   private final String[] pairs;
@@ -116,6 +119,12 @@ public final class QueryString {
   public boolean isOn(Parameter parameter) {
     String text = first(parameter);
     return text.isEmpty() ? has(parameter) : GoNumberParser.bool(parameter.key(), text);
+  }
+
+  /// Whether a switch of Consul is given. Its clients send it with all kinds of values, so only one
+  /// that says no turns it off.
+  public boolean hasUnlessFalse(Parameter parameter) {
+    return has(parameter) && !FALSE.contains(Ascii.lower(first(parameter)));
   }
 
   public boolean has(String name) {

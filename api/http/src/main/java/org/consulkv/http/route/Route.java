@@ -39,6 +39,9 @@ public final class Route {
     REPORTS_CONSISTENCY,
     /// Requests with the parameters of Consul Enterprise (namespaces, partitions) are refused.
     REFUSES_NAMESPACES,
+    /// Consul lacks it, so no client of Consul sends it parameters out of habit. Its writes refuse
+    /// those that they do not [take][Route#takes], except the common ones.
+    NOT_IN_CONSUL,
     /// The response to OPTIONS is an empty JSON object.
     OPTIONS_RETURNS_JSON,
     /// Operators need it to inspect and repair an overloaded cluster. It [is
@@ -194,7 +197,7 @@ public final class Route {
     return this;
   }
 
-  /// Declares query parameters. Any other is reported to the client as ignored, except those for
+  /// Declares query parameters. Any other is refused or reported as ignored, except those for
   /// datacenters, blocking and caching, which follow from the properties of the route.
   public Route takes(Parameter... parameters) {
     Collections.addAll(descriptions.getLast().parameters(), parameters);

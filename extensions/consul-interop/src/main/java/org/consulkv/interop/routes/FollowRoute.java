@@ -27,6 +27,7 @@ public record FollowRoute(Path spool) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/snapshot/follow")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .on("PUT", RouteGuard.ACL_WRITE, this::follow)
         .describe(
             "followSnapshot",

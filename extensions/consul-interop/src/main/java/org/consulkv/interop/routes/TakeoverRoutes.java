@@ -81,6 +81,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/consul-clients")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("GET", RouteGuard.OPERATOR_READ, this::status)
@@ -94,6 +95,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .describe("retireServers", "Make all paused servers leave the pool and stop");
     routes
         .at("/v1/operator/consul-clients/stopped")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.FOR_OPERATORS)
         .on("PUT", RouteGuard.OPERATOR_WRITE, this::announceStopped)
         .describe("announceStoppedServers", "Declare the stopped Consul servers failed");

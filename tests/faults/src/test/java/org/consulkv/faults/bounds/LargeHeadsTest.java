@@ -50,7 +50,7 @@ class LargeHeadsTest {
       strings = {
         "PUT /v1/agent/check/pass/c?note=",
         "PUT /v1/agent/check/pass/c?presence&note=",
-        "PUT /v1/kv-heartbeat/k?presence&x=",
+        "PUT /v1/kv-heartbeat/k?presence&pretty=",
         "GET /v1/kv/k?x="
       })
   void keepsLittleForOpenConnections(String start) throws IOException {

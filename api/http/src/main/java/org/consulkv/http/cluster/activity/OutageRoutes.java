@@ -4,6 +4,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -29,6 +30,7 @@ public record OutageRoutes(ReadHandler reading) {
             Parameter.SERVICE_OUTAGE, Parameter.STALE, Parameter.CONSISTENT, Parameter.MAX_STALE);
     routes
         .at("/v1/health/outages/dismiss")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .on("PUT", RouteGuard.LEFT_TO_OPERATION, OutageRoutes::dismiss)
         .describe("dismissOutage", "End the outage of a removed service or key", ApiType.BOOL)
         .takes(Parameter.SERVICE_OUTAGE, Parameter.KEY_OUTAGE)

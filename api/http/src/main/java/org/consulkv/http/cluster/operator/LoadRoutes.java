@@ -80,6 +80,7 @@ public record LoadRoutes(
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/token-limit/{accessor}")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.FOR_OPERATORS)
         .on("PUT", RouteGuard.OPERATOR_WRITE, LoadRoutes::setLimit)
         .describe("setTokenLimit", "Set the rate limit of a token", ApiType.BOOL)

@@ -26,6 +26,7 @@ public record UpgradeRoutes(ClusterUpgrade upgrade) {
         .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/operator/upgrade/finalize")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("POST", RouteGuard.OPERATOR_WRITE, this::finalizeUpgrade)

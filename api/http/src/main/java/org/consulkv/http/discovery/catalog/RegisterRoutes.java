@@ -47,6 +47,7 @@ public record RegisterRoutes(String datacenter) {
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/maintenance/{node}")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .with(Route.Trait.LONG_RUNNING)
         .orderedBy(WriteSubjects.ofTarget(_ -> true, request -> change(request).subjects()))
         .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::maintain)

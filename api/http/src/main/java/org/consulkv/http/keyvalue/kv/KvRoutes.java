@@ -53,15 +53,11 @@ public final class KvRoutes {
   /// Denies a request before its required parameter is checked.
   private static final RouteGuard ROLLBACK =
       RouteGuard.of(
-          "key:write",
-          request ->
-              KvPermissions.write(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
+          "key:write", request -> KvPermissions.write(new Key(request.rest()), recurses(request)));
 
   private static final RouteGuard PREVIEW =
       RouteGuard.of(
-          "key:read",
-          request ->
-              KvPermissions.read(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
+          "key:read", request -> KvPermissions.read(new Key(request.rest()), recurses(request)));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final RouteGuard BIND =
@@ -143,6 +139,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-health/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .onBlockingGet(RouteGuard.LEFT_TO_OPERATION, this::health)
                 .describe(
                     "readKeyHealth",
@@ -172,6 +169,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-heartbeat/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .with(Route.Trait.HEARTBEAT, Route.Trait.PRESENCE)
                 .on("PUT", HEARTBEAT, this::heartbeat)
                 .describe(
@@ -182,6 +180,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-renew/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .with(Route.Trait.HEARTBEAT, Route.Trait.RETRYABLE)
                 .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::renew)
                 .describe("renewKey", "Renew a key's TTL", ApiType.BOOL)
@@ -198,6 +197,7 @@ public final class KvRoutes {
                 .documentsPermission("key:read"),
             routes
                 .at("/v1/kv-rollback/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .on("GET", PREVIEW, this::preview)
                 .describe(
                     "previewRollback",
@@ -227,6 +227,7 @@ public final class KvRoutes {
                 .documentsPermission("key:read"),
             routes
                 .at("/v1/kv-purge/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::purge)
                 .describe(
                     "purgeKey",
@@ -363,7 +364,6 @@ public final class KvRoutes {
   }
 
   private static void bind(ApiRequest request) {
-    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
     Binding binding = BindingReader.fromParameters(request);
     if ((binding == null) == (RequestBudget.rawBody(request).length == 0)) {
       throw ApiRequest.badRequest("Give the checks either in the body or as parameters");
@@ -381,21 +381,11 @@ public final class KvRoutes {
   }
 
   private static void unbind(ApiRequest request) {
-    refuseUnsupported(request.query(), "cas", "recurse", "filter", "passing");
-    refuseBinding(request.query());
     answer(request, new KvWrites.Bind(new Key(request.rest()), Binding.NONE));
-  }
-
-  static void refuseBinding(QueryString query) {
-    for (Parameter parameter : KvParameters.BINDING) {
-      refuseUnsupported(query, parameter.key());
-    }
   }
 
   private void heartbeat(ApiRequest request) {
     QueryString query = request.query();
-    refuseBinding(query);
-    refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
     String status = query.value(Parameter.STATUS).orElse("passing");
     Key key = new Key(request.rest());
     var heartbeat = new KeyCheckOperations.Heartbeat(key, status, query.first(Parameter.NOTE));
@@ -438,8 +428,6 @@ public final class KvRoutes {
   }
 
   private static void renew(ApiRequest request) {
-    refuseBinding(request.query());
-    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse");
     answer(request, new KvWrites.Renew(new Key(request.rest()), KvParameters.ttl(request.query())));
   }
 
@@ -460,20 +448,24 @@ public final class KvRoutes {
     }
   }
 
-  /// Returns the key or prefix of a rollback, and refuses parameters that seem to narrow it.
   private static Key rollbackScope(ApiRequest request) {
-    Key key = request.query().has(Parameter.RECURSE) ? new Key(request.rest()) : required(request);
-    refuseUnsupported(request.query(), "filter", "depth", "limit", "cursor", "count", "passing");
-    refuseBinding(request.query());
-    return key;
+    return recurses(request) ? new Key(request.rest()) : required(request);
+  }
+
+  /// Reads `?recurse` of a write or its preview. Other reads ignore the value, as in Consul.
+  private static boolean recurses(ApiRequest request) {
+    return request.query().hasUnlessFalse(Parameter.RECURSE);
   }
 
   private void preview(ApiRequest request) {
     QueryString query = request.query();
     Key key = rollbackScope(request);
-    refuseUnsupported(query, "cas", "index");
-    var preview =
-        new RollbackPreview(key, query.has(Parameter.RECURSE), KvParameters.point(query, clock));
+    refuseUnsupported(
+        query, "cas", "index", "filter", "depth", "limit", "cursor", "count", "passing", "exclude");
+    for (Parameter parameter : KvParameters.BINDING) {
+      refuseUnsupported(query, parameter.key());
+    }
+    var preview = new RollbackPreview(key, recurses(request), KvParameters.point(query, clock));
     reading.answer(request, preview, KvFormats.PREVIEW);
   }
 
@@ -491,7 +483,7 @@ public final class KvRoutes {
     request.run(
         new KvWrites.Rollback(
             key,
-            query.has(Parameter.RECURSE),
+            recurses(request),
             KvParameters.point(query, clock),
             cas,
             query.first(Parameter.MESSAGE),
@@ -506,7 +498,6 @@ public final class KvRoutes {
   }
 
   private static void purge(ApiRequest request) {
-    refuseUnsupported(request.query(), "recurse", "cas", "at", "limit", "filter");
     boolean details = request.query().has(Parameter.DETAILS_PURGE);
     request.run(
         new KvWrites.Purge(new Key(request.rest())),
@@ -514,7 +505,7 @@ public final class KvRoutes {
   }
 
   /// Refuses parameters of other requests from which a client could expect another effect.
-  static void refuseUnsupported(QueryString query, String... names) {
+  private static void refuseUnsupported(QueryString query, String... names) {
     for (String name : names) {
       if (query.has(name)) {
         throw ApiRequest.badRequest("This request does not support the parameter " + name);
@@ -526,12 +517,14 @@ public final class KvRoutes {
     QueryString query = request.query();
     checkReadParameters(request);
     Key key = new Key(request.rest());
-    KvParameters.refuseConflict(query, Parameter.RECURSE, Parameter.CAS);
+    if (recurses(request)) {
+      KvParameters.refuseConflict(query, Parameter.RECURSE, Parameter.CAS);
+    }
     refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
     Optional<Long> cas =
         query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     String message = query.first(Parameter.MESSAGE);
-    var delete = new KvWrites.Delete(key, query.has(Parameter.RECURSE), message);
+    var delete = new KvWrites.Delete(key, recurses(request), message);
     if (delete.isOfAllKeys()) {
       request.run(
           new KvWrites.DeleteAll(message),

@@ -23,6 +23,7 @@ record KvSyncRoutes(long maxValueBytes) {
   void addTo(Routes routes) {
     routes
         .at("/v1/kv-sync/{key}")
+        .with(Route.Trait.NOT_IN_CONSUL)
         .on("PUT", RouteGuard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
         .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
         .takes(Parameter.CAS_SYNC, Parameter.MESSAGE, Parameter.BREAK_LOCKS)
@@ -42,8 +43,6 @@ record KvSyncRoutes(long maxValueBytes) {
 
   private void sync(ApiRequest request) {
     QueryString query = request.query();
-    KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release", "passing");
-    KvRoutes.refuseBinding(query);
     OptionalLong cas = cas(query);
 
     request.respond(
