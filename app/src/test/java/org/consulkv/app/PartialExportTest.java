@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ProcessTier
 class PartialExportTest {
   private static final String ACL =
       "acl { enabled = true, default_policy = \"deny\", tokens { initial_management = \"root\" } }";
