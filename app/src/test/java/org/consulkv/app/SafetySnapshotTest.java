@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The leader saves the state before all keys are deleted and before a restore. The commands go
-/// through a client agent.
+/// The leader saves the state before a large delete and before a restore. The commands go through a
+/// client agent.
 @Timeout(120)
 @ProcessTier
 class SafetySnapshotTest {
@@ -38,10 +39,10 @@ class SafetySnapshotTest {
     cluster = new TestCluster(folder);
     cluster.start(
         "s1",
-        "server = true bootstrap_expect = 1"
+        "server = true bootstrap_expect = 1 kv_history { enabled = true }"
             + ACL.formatted("initial_management = \"root\" agent = \"root\""));
     client = cluster.start("c1", TestCluster.CLIENT + ACL.formatted("agent = \"root\""));
-    Await.until(() -> client.get("/v1/kv/a?token=root").startsWith("404"));
+    Await.until(() -> client.get("/v1/kv-history/a?token=root").startsWith("404"));
   }
 
   @AfterEach
@@ -100,13 +101,10 @@ class SafetySnapshotTest {
     assertThat(value()).isEqualTo("200 newer");
 
     assertThat(client.consul("kv", "delete", ROOT, "-recurse", "/"))
-        .containsSubsequence(
-            "before the first time",
-            "  consul snapshot restore " + beforeDelete,
-            "  consul kv export -snapshot=" + beforeDelete,
-            "only this time",
-            "  consul snapshot restore " + files().getLast());
+        .contains("  consul snapshot restore " + files().getLast(), "3 earlier files");
+    List<Path> beforePurge = files();
     assertThat(client.consul("kv", "purge", ROOT, "a")).contains(beforeDelete, beforeRestore);
+    assertThat(files()).isEqualTo(beforePurge);
   }
 
   @Test
@@ -125,13 +123,90 @@ class SafetySnapshotTest {
   }
 
   @Test
-  void proceedsAndSaysSoIfNoFileCanBeSaved() throws IOException {
+  void savesAnUnchangedStateOnceAndKeepsEveryFile() throws IOException {
+    put("harmless");
+    String failing =
+        DELETE_ALL.replace("]", ", {\"KV\": {\"Verb\": \"get\", \"Key\": \"missing\"}}]");
+    // The agents may still be registering themselves, which is a change.
+    Await.until(() -> fileBefore(failing).equals(fileBefore(failing)));
+    List<Path> first = files();
+
+    for (int i = 0; i < 6; i++) {
+      put("value " + i);
+      assertThat(client.put("/v1/txn?token=root", DELETE_ALL)).startsWith("200");
+    }
+    assertThat(files()).containsAll(first).hasSize(first.size() + 6);
+  }
+
+  private String fileBefore(String failingTransaction) {
+    var request = client.client().withToken("root").put("/v1/txn");
+    try (var response = request.body(failingTransaction.getBytes(UTF_8)).send()) {
+      assertThat(response.status()).isEqualTo(409);
+      String report = response.header("X-Consul-Safety-Snapshot");
+      assertThat(report).startsWith("status=saved");
+      return report;
+    }
+  }
+
+  @Test
+  void savesBeforeARestoreOverOnlyNodesOrOnlyHistory() throws IOException {
+    String empty = folder.resolve("empty.snap").toString();
+    client.consul("snapshot", "save", ROOT, empty);
+    String node = "{\"Node\": \"db\", \"Address\": \"127.0.0.9\"}";
+    assertThat(client.put("/v1/catalog/register?token=root", node)).startsWith("200");
+    client.consul("snapshot", "restore", ROOT, empty);
+    assertThat(files()).hasSize(1);
+
+    put("only in the history");
+    client.consul("kv", "delete", ROOT, "a");
+    client.consul("snapshot", "restore", ROOT, empty);
+    assertThat(files()).hasSize(2);
+  }
+
+  @Test
+  void savesBeforeADeleteThatTheHistoryMayNotKeep() throws IOException {
+    for (int i = 0; i < 48; i++) {
+      String key = "/v1/kv/big/" + (i % 2) + "/" + i + "?token=root";
+      assertThat(client.put(key, "x".repeat(500_000))).isEqualTo("200 true");
+    }
+    assertThat(client.consul("kv", "delete", ROOT, "-recurse", "big/1/1")).hasLineCount(1);
+    assertThat(files()).isEmpty();
+    String twoTrees =
+        """
+        [{"KV": {"Verb": "delete-tree", "Key": "big/0/1"}},
+         {"KV": {"Verb": "delete-tree", "Key": "big/0/"}}]
+        """;
+    assertThat(client.put("/v1/txn?token=root", twoTrees)).startsWith("200");
+    assertThat(files()).hasSize(1);
+
+    assertThat(client.consul("kv", "delete", ROOT, "-recurse", "big/"))
+        .contains("-snapshot=" + files().getLast() + " big/ | consul kv import -");
+    assertThat(files()).hasSize(2);
+  }
+
+  @Test
+  void withoutAFileCommandsRefuseAndConsulsRoutesProceed() throws IOException {
+    String saved = folder.resolve("saved.snap").toString();
     put("1");
+    client.consul("snapshot", "save", ROOT, saved);
+    put("2");
     Files.writeString(directory(), "a file is in the way");
 
     assertThat(client.consul("kv", "delete", ROOT, "-recurse", ""))
+        .contains("Error", "nothing was changed", "-allow-no-undo");
+    assertThat(client.consul("snapshot", "restore", ROOT, "-force", saved))
+        .contains("Error", "nothing was changed", "-allow-no-undo");
+    assertThat(client.put("/v1/txn?token=root&require-undo", DELETE_ALL)).startsWith("409");
+    assertThat(value()).isEqualTo("200 2");
+
+    assertThat(client.consul("kv", "delete", ROOT, "-recurse", "-allow-no-undo", ""))
         .startsWith("Success!")
         .contains("Warning: server s1 could not save a snapshot");
+    assertThat(value()).startsWith("404");
+    assertThat(client.consul("snapshot", "restore", ROOT, "-allow-no-undo", saved))
+        .contains("Warning: server s1 could not save a snapshot");
+    assertThat(value()).isEqualTo("200 1");
+    assertThat(client.put("/v1/txn?token=root", DELETE_ALL)).startsWith("200");
     assertThat(value()).startsWith("404");
   }
 }

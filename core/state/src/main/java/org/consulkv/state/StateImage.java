@@ -52,6 +52,19 @@ public final class StateImage {
 
   record TableHeader(String name, long lastIndex) {}
 
+  /// Chooses the object that represents a decoded row. It must have the same encoding.
+  public interface Substitution {
+    Substitution NONE =
+        new Substitution() {
+          @Override
+          public <T> T of(Table<T> table, T row) {
+            return row;
+          }
+        };
+
+    <T> T of(Table<T> table, T row);
+  }
+
   private int version;
   private long index;
   private long restoreIndex;
@@ -65,10 +78,11 @@ public final class StateImage {
 
   private StateImage() {}
 
-  private <T> void add(Table<T> table, MessageReader encoded) throws IOException {
+  private <T> void add(Table<T> table, MessageReader encoded, Substitution substitution)
+      throws IOException {
     T row;
     try {
-      row = table.codec().read(encoded);
+      row = substitution.of(table, table.codec().read(encoded));
       long changed = table.indexOf().applyAsLong(row);
       if (changed < 0 || changed > index) {
         throw new IOException("its index " + changed + " is greater than that of the snapshot");
@@ -210,7 +224,7 @@ public final class StateImage {
   /// @throws IOException if it is damaged, incomplete, or of a version that this release does not
   ///   know
   public static StateImage read(Schema schema, InputStream source) throws IOException {
-    return new Reader(schema, source).finish();
+    return new Reader(schema, source, Substitution.NONE).finish();
   }
 
   /// Reads a file whose bytes may arrive in parts. It cannot be used after an exception.
@@ -221,11 +235,13 @@ public final class StateImage {
     private final TextPool texts = new TextPool();
     private final Schema schema;
     private final BlockInput blocks;
+    private final Substitution substitution;
     private @Nullable Table<?> table;
     private boolean started;
     private boolean ended;
 
-    public Reader(Schema schema, InputStream source) throws IOException {
+    public Reader(Schema schema, InputStream source, Substitution substitution) throws IOException {
+      this.substitution = substitution;
       this.schema = schema;
       Snapshot empty = Snapshot.empty(schema);
       schema.tables().forEach(each -> image.tables.add(new TableEdit<>(each, empty)));
@@ -268,7 +284,7 @@ public final class StateImage {
         case TABLE -> table = image.readTable(schema, blocks.field());
         case ROW -> {
           if (table != null) {
-            image.add(table, blocks.message().sharing(texts));
+            image.add(table, blocks.message().sharing(texts), substitution);
           }
         }
         default -> {}
@@ -379,22 +395,34 @@ public final class StateImage {
     void row(String table, @Nullable Object row, int bytes) throws IOException;
   }
 
-  /// Estimates the memory that restoring a file needs: for its rows, and for the file itself.
+  /// The approximate memory of a snapshot that is being restored.
+  ///
+  /// @param sharedBytes the part of `rowBytes` that [SharedRows] saves
+  public record RestoreSize(long fileBytes, long rowBytes, long sharedBytes) {}
+
+  /// Estimates the memory that restoring a file over a state needs.
   ///
   /// @param maxBlockBytes the longest block that this server has the memory to decode
   /// @throws IOException if it is damaged or incomplete, or a row is too large to decode
-  public static long restoreBytes(Schema schema, InputStream source, long maxBlockBytes)
+  public static RestoreSize restoreSize(StateView present, InputStream source, long maxBlockBytes)
       throws IOException {
-    long[] total = {0};
+    long[] file = {0};
+    long[] rows = {0};
+    var shared = new SharedRows();
+    shared.shareWith(present);
     scan(
-        schema,
+        present.schema(),
         new BlockInput(source, maxBlockBytes),
         Math.max(MAX_STRUCTURED_ROW_BYTES, maxBlockBytes / STRUCTURED_ROWS_PER_BLOCK),
         (name, row, bytes) -> {
-          Table<?> table = schema.named(name);
-          total[0] += bytes + (table == null || row == null ? 0L : Change.rowBytes(table, row));
+          Table<?> table = present.schema().named(name);
+          file[0] += bytes;
+          if (table != null && row != null) {
+            rows[0] += Change.rowBytes(table, row);
+            shared.count(table, row);
+          }
         });
-    return total[0];
+    return new RestoreSize(file[0], rows[0], shared.savedBytes());
   }
 
   /// Reads and checks a whole file row by row, without keeping it in memory.

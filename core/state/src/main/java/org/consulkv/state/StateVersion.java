@@ -108,6 +108,10 @@ public final class StateVersion {
   /// 3.0.0.
   public static final int EPHEMERAL_KEYS = 6;
 
+  /// All servers keep the file of a restore on disk, and share equal keys between both states. It
+  /// changes only what the leader accepts. Since 3.0.0.
+  public static final int SPOOLED_RESTORES = 6;
+
   /// The latest version of the previous minor release, which is the oldest that can run in one
   /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
   /// versions only load: their logs are replayed, and the leader raises them to this one.

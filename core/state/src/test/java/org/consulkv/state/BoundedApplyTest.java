@@ -23,7 +23,7 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;
-import org.consulkv.state.store.Tables;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 /// Commands whose work is the product of their own size and that of the state.
@@ -108,7 +108,9 @@ class BoundedApplyTest {
     driver.register("n", tagged(10_000));
     byte[] image = driver.image();
 
-    assertThat(StateImage.restoreBytes(Tables.SCHEMA, new ByteArrayInputStream(image), 256 << 20))
+    var store = new Store();
+    var size = StateImage.restoreSize(store.snapshot(), new ByteArrayInputStream(image), 256 << 20);
+    assertThat(store.bytesToRestore(size))
         .isGreaterThan(10L * image.length)
         .isBetween(driver.store.bytes(), driver.store.bytes() + image.length);
   }
@@ -145,7 +147,8 @@ class BoundedApplyTest {
   }
 
   private static long restoreBytes(ByteArrayOutputStream image, long heapBytes) throws IOException {
-    return StateImage.restoreBytes(
-        Tables.SCHEMA, new ByteArrayInputStream(image.toByteArray()), heapBytes / 8);
+    return StateImage.restoreSize(
+            new Store().snapshot(), new ByteArrayInputStream(image.toByteArray()), heapBytes / 8)
+        .rowBytes();
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.faults;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -41,6 +42,34 @@ class FullMemoryTest {
 
       assertThat(node.client().get("/v1/kv/full/20?raw").reply().body()).isEqualTo(VALUE);
     }
+  }
+
+  @Test
+  void aFullServerRestoresItsOwnSnapshot() throws Exception {
+    NodeSettings settings = NodeSettings.alone(folder).withJavaOptions("-Xmx128m");
+    try (Node node = new Node(settings).start()) {
+      int written = writeUntilRefused(node.client(), "n1");
+      String last = "/v1/kv/full/" + (written - 1) + "?raw";
+      assertThat(node.client().delete("/v1/kv/?recurse").reply().status()).isEqualTo(200);
+      Path saved = node.files(".*-before-delete\\.snap").getFirst();
+
+      restore(node, saved);
+      assertThat(node.client().get(last).reply().body()).isEqualTo(VALUE);
+
+      assertThat(node.client().delete("/v1/kv/full/0").reply().status()).isEqualTo(200);
+      restore(node, saved); // over nearly the same keys
+      node.kill();
+      node.start();
+
+      assertThat(node.client().get("/v1/kv/full/0?raw").reply().body()).isEqualTo(VALUE);
+      assertThat(node.client().get(last).reply().body()).isEqualTo(VALUE);
+    }
+  }
+
+  private static void restore(Node node, Path file) throws Exception {
+    Process command = node.command("snapshot", "restore", file.toString()).start();
+    String output = new String(command.getInputStream().readAllBytes(), UTF_8);
+    assertThat(command.waitFor()).as(() -> output + node.tail()).isZero();
   }
 
   @Test

@@ -40,6 +40,7 @@ import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.self.NodeRegistration;
 import org.consulkv.runtime.snapshot.SafetySnapshotFiles;
 import org.consulkv.runtime.snapshot.ScheduledSnapshots;
+import org.consulkv.runtime.snapshot.UploadFile;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ForwarderMonitor;
@@ -122,6 +123,7 @@ public record ServerNode(
     ProcessResources.Pools pools = dependencies.resources().pools();
     Store store = new Store(HeapShare.CHANGE_LOG.bytes(), pools.of("state-settle", 1));
     store.applyLargeCommandsOn(pools.of("state-large", 1));
+    config.process().dataDir().ifPresent(data -> store.spoolUploadsIn(spool(data, dependencies)));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
 
@@ -328,6 +330,14 @@ public record ServerNode(
       }
     });
     return snapshots;
+  }
+
+  private static UploadFile spool(Path dataDirectory, AgentDependencies dependencies) {
+    return new UploadFile(
+        dataDirectory.resolve("restore.tmp"),
+        HeapShare.REPLACED_ROWS.bytes(),
+        dependencies.timers(),
+        dependencies.resources().blocking());
   }
 
   private static SafetySnapshotFiles safetySnapshots(

@@ -5,18 +5,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.TextFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -27,16 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /// The directory of a server's [SafetySnapshots].
 ///
-/// Whoever makes a mistake often repeats it before noticing, and only the file from before the
-/// first time has the data. So a file is a _repeat_ if one with the same cause was saved within
-/// [#SERIES_GAP], and otherwise the _first_ of a series. The name says which, so a restart forgets
-/// nothing. A repeat never evicts a first. At most five files stay:
+/// A file goes only when it has expired, because nobody knows which one has the data. When the
+/// files have used up their budget, no further one is saved.
 ///
-/// - the oldest first, because a daily job repeats its mistake too;
-/// - of the other firsts, and of the repeats, the newest and the largest of the rest, because the
-///   mistake may have followed a harmless use.
-///
-/// Every file expires after [#LIFETIME], also on a server that leads no more.
+/// A file expires when the server has run for [#LIFETIME] since it was saved, also if it leads no
+/// more. The wall clock, which can jump, only names the files. Their ages are written to a file
+/// beside the directory once a minute. A file without a known age is new.
 ///
 /// Threading: guarded by its own lock; all methods but [#close] block.
 public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoCloseable {
@@ -45,38 +40,32 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
   /// Covers a weekend.
   private static final Duration LIFETIME = Duration.ofDays(3);
 
-  private static final Duration SERIES_GAP = Duration.ofHours(1);
   private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
 
-  /// The Raft log shares the disk, and needs room for its next snapshot and for an upload.
-  private static final int FREE_STATES = 3;
+  /// The files may use this fraction of the space that they and the free space have together. The
+  /// Raft log shares the disk, and needs room for its next snapshot and for an upload.
+  private static final int BUDGET_DIVISOR = 4;
 
-  private static final String REPEAT = "-repeat";
+  /// Bounds the work of listing them.
+  private static final int MAX_FILES = 10_000;
 
+  /// Release 2.3 has marked some files as repeats.
   private static final Pattern NAME =
-      Pattern.compile("(\\d{8,18})-(\\d{8}T\\d{6}Z)-before-([a-z]+)(" + REPEAT + ")?\\.snap");
+      Pattern.compile("(\\d{8,18})-\\d{8}T\\d{6}Z-before-[a-z-]+\\.snap");
+
+  private static final Pattern AGE = Pattern.compile("(\\S+) (\\d{1,9})");
 
   private final Path directory;
+  private final Path agesFile;
   private final ScheduledSnapshots.Source source;
   private final LongSupplier stateBytes;
   private final Clock clock;
   private final PeriodicTask expiry;
 
-  /// @param sequence orders the files, because the wall clock can go back
-  private record Saved(Path path, long sequence, Instant time, String cause, boolean isRepeat) {
-    static Optional<Saved> of(Path path) {
-      Matcher name = NAME.matcher(path.getFileName().toString());
-      return name.matches()
-          ? Optional.of(
-              new Saved(
-                  path,
-                  Long.parseLong(name.group(1)),
-                  ScheduledSnapshots.TIME.parse(name.group(2), Instant::from),
-                  name.group(3),
-                  name.group(4) != null))
-          : Optional.empty();
-    }
-  }
+  /// The monotonic time at which each file was saved, by its name.
+  private final Map<String, Long> savedNanos = new TreeMap<>();
+
+  private boolean hasReadAges;
 
   /// Starts to delete expired files.
   ///
@@ -90,6 +79,7 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
       Timers timers,
       Executor blockingExecutor) {
     this.directory = directory.toAbsolutePath();
+    agesFile = Path.of(this.directory + ".ages");
     this.source = source;
     this.stateBytes = stateBytes;
     this.clock = clock;
@@ -101,76 +91,110 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
   }
 
   @Override
-  public synchronized List<Path> save(SafetySnapshots.Cause cause) throws IOException {
-    expire();
-    String name = Ascii.lower(cause.name());
-    Instant now = clock.now();
-    List<Saved> earlier = saved();
-    List<Saved> alike = earlier.stream().filter(it -> it.cause.equals(name)).toList();
-    Optional<Path> first =
-        !alike.isEmpty() && alike.getLast().time.plus(SERIES_GAP).isAfter(now)
-            ? alike.reversed().stream().filter(it -> !it.isRepeat).findFirst().map(Saved::path)
-            : Optional.empty();
-    Path file =
-        directory.resolve(
-            String.format(
-                Locale.ROOT,
-                "%08d-%s-before-%s%s.snap",
-                earlier.isEmpty() ? 1 : earlier.getLast().sequence + 1,
-                ScheduledSnapshots.TIME.format(now),
-                name,
-                first.isPresent() ? REPEAT : ""));
+  public synchronized Path save(SafetySnapshots.Cause cause) throws IOException {
     try {
-      requireSpace();
+      DurableFiles.createDirectories(directory);
+      List<Path> earlier = saved();
+      requireSpace(earlier);
+      String name =
+          String.format(
+              Locale.ROOT,
+              "%08d-%s-before-%s.snap",
+              earlier.stream().mapToLong(SafetySnapshotFiles::sequence).max().orElse(0) + 1,
+              ScheduledSnapshots.TIME.format(clock.now()),
+              Ascii.lower(cause.name()));
+      Path file = directory.resolve(name);
       ScheduledSnapshots.writeVerified(file, source);
+      savedNanos.put(name, clock.nanos());
+      return file;
     } catch (IOException e) {
       throw new IOException(ScheduledSnapshots.describe(e), e);
     }
-    try {
-      evict();
-    } catch (IOException e) {
-      failedToDelete(e);
+  }
+
+  @Override
+  public synchronized boolean renew(Path file) {
+    savedNanos.put(nameOf(file), clock.nanos());
+    expire(); // records the new age
+    return Files.exists(file);
+  }
+
+  @Override
+  public int count() throws IOException {
+    return saved().size();
+  }
+
+  private void requireSpace(List<Path> files) throws IOException {
+    long used = 0;
+    for (Path file : files) {
+      used += Files.size(file);
     }
-    return Stream.concat(first.stream(), Stream.of(file)).toList();
-  }
-
-  private void requireSpace() throws IOException {
-    DurableFiles.createDirectories(directory);
-    if (Files.getFileStore(directory).getUsableSpace() < FREE_STATES * stateBytes.getAsLong()) {
-      throw new IOException("too little free space in " + directory);
-    }
-  }
-
-  private void evict() throws IOException {
-    List<Path> firsts = new ArrayList<>();
-    List<Path> repeats = new ArrayList<>();
-    saved().forEach(file -> (file.isRepeat ? repeats : firsts).add(file.path));
-    keepTwo(firsts.stream().skip(1).toList());
-    keepTwo(repeats);
-  }
-
-  /// Keeps the newest file, and the largest of the others.
-  private static void keepTwo(List<Path> files) throws IOException {
-    for (int kept = 0, next = 1; next < files.size() - 1; next++) {
-      boolean isLarger = Files.size(files.get(next)) > Files.size(files.get(kept));
-      Files.delete(files.get(isLarger ? kept : next));
-      kept = isLarger ? next : kept;
+    long budget = (used + Files.getFileStore(directory).getUsableSpace()) / BUDGET_DIVISOR;
+    if (used + stateBytes.getAsLong() > budget || files.size() >= MAX_FILES) {
+      throw new IOException(
+          "no room in "
+              + directory
+              + ", whose "
+              + files.size()
+              + " files use "
+              + (used >> 20)
+              + " of "
+              + (budget >> 20)
+              + " MB; delete those that you do not need, or free disk space");
     }
   }
 
   /// Also deletes the unfinished files that a crash has left.
   private synchronized void expire() {
-    Instant limit = clock.now().minus(LIFETIME);
     try {
+      long now = clock.nanos();
+      readAges(now);
+      Map<String, Long> remaining = new TreeMap<>();
       for (Path path : paths()) {
+        long since = savedNanos.getOrDefault(nameOf(path), now);
         if (path.toString().endsWith(".snap" + DurableFiles.TEMPORARY_SUFFIX)
-            || Saved.of(path).filter(it -> !it.time.isAfter(limit)).isPresent()) {
+            || now - since >= LIFETIME.toNanos()) {
           Files.deleteIfExists(path);
+        } else if (sequence(path) >= 0) {
+          remaining.put(nameOf(path), since);
         }
       }
+      savedNanos.clear();
+      savedNanos.putAll(remaining);
+      writeAges(now);
     } catch (IOException | UncheckedIOException e) {
       failedToDelete(e);
     }
+  }
+
+  /// A damaged line only prolongs the life of its file.
+  private void readAges(long now) throws IOException {
+    if (!hasReadAges && Files.exists(agesFile)) {
+      String text = TextFiles.decodeAllowingLatin1(Files.readAllBytes(agesFile), nameOf(agesFile));
+      for (String line : text.lines().toList()) {
+        Matcher age = AGE.matcher(line);
+        if (age.matches()) {
+          long seconds = Long.parseLong(age.group(2));
+          savedNanos.putIfAbsent(age.group(1), now - Duration.ofSeconds(seconds).toNanos());
+        }
+      }
+    }
+    hasReadAges = true;
+  }
+
+  private void writeAges(long now) throws IOException {
+    if (savedNanos.isEmpty()) {
+      Files.deleteIfExists(agesFile);
+      return;
+    }
+    var lines = new StringBuilder();
+    savedNanos.forEach((name, since) ->
+        lines
+            .append(name)
+            .append(' ')
+            .append(Duration.ofNanos(now - since).toSeconds())
+            .append('\n'));
+    DurableFiles.write(agesFile, lines.toString());
   }
 
   private static void failedToDelete(Throwable cause) {
@@ -179,12 +203,19 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
         .log("failed to delete old safety snapshots, will retry");
   }
 
-  /// The complete files, the oldest first.
-  private List<Saved> saved() throws IOException {
-    return paths().stream()
-        .flatMap(path -> Saved.of(path).stream())
-        .sorted(Comparator.comparingLong(Saved::sequence))
-        .toList();
+  /// The complete files.
+  private List<Path> saved() throws IOException {
+    return paths().stream().filter(path -> sequence(path) >= 0).toList();
+  }
+
+  /// Returns the number that starts the name of a complete file; -1 for any other file.
+  private static long sequence(Path file) {
+    Matcher name = NAME.matcher(nameOf(file));
+    return name.matches() ? Long.parseLong(name.group(1)) : -1;
+  }
+
+  private static String nameOf(Path file) {
+    return String.valueOf(file.getFileName());
   }
 
   /// Lists all files, also one that is being written. It does not wait for the lock.

@@ -6,9 +6,12 @@ import static org.consulkv.server.engine.safety.SafetySnapshots.Cause.DELETE;
 import static org.consulkv.server.engine.safety.SafetySnapshots.Cause.RESTORE;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -21,16 +24,10 @@ class SafetySnapshotFilesTest {
   private final VirtualTime time = new VirtualTime();
   private long stateBytes = 100;
 
-  /// Zeros after the end of the archive, which make its file larger.
-  private int padding;
-
   private SafetySnapshotFiles start() {
     return new SafetySnapshotFiles(
-        folder,
-        out -> {
-          out.write(ScheduledSnapshotsTest.archive("the state"));
-          out.write(new byte[padding]);
-        },
+        folder.resolve("safety-snapshots"),
+        out -> out.write(ScheduledSnapshotsTest.archive("the state")),
         () -> stateBytes,
         time,
         time,
@@ -38,38 +35,44 @@ class SafetySnapshotFilesTest {
   }
 
   @Test
-  void aRepeatNeverEvictsTheFirstOfASeriesAlsoAfterARestart() throws IOException {
-    Path restore = start().save(RESTORE).getLast();
-    Path first = start().save(DELETE).getLast();
-    for (int i = 0; i < 20; i++) {
-      time.advance(Duration.ofMinutes(30));
-      try (var files = start()) {
-        var saved = files.save(DELETE);
-        assertThat(saved).hasSize(2).startsWith(first);
-        assertThat(files.paths()).contains(restore).containsAll(saved).hasSizeLessThanOrEqualTo(4);
-      }
+  void refusesAFileBeyondTheBudgetAndEvictsNone() throws IOException {
+    SafetySnapshotFiles files = start();
+    List<Path> saved = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      saved.add(files.save(i % 3 == 0 ? RESTORE : DELETE));
     }
+    try (var sparse = new RandomAccessFile(saved.getFirst().toFile(), "rw")) {
+      sparse.setLength(Files.getFileStore(folder).getUsableSpace() / 2);
+    }
+
+    assertThatThrownBy(() -> files.save(DELETE)).hasMessageContaining("no room");
+    assertThat(files.paths()).isEqualTo(saved);
   }
 
   @Test
-  void keepsTheOldestTheLargestAndTheNewestOfManySeries() throws IOException {
-    SafetySnapshotFiles files = start();
-    Path oldest = files.save(DELETE).getLast();
-    padding = 100;
-    Path largest = files.save(DELETE).getLast();
-    padding = 0;
-    for (int i = 0; i < 20; i++) {
+  void countsTheAgeAcrossRestartsWhateverTheWallClockSays() throws IOException {
+    Path saved;
+    try (var files = start()) {
+      saved = files.save(DELETE);
       time.advance(Duration.ofHours(2));
-      Path first = files.save(DELETE).getLast();
-      Path repeat = files.save(DELETE).getLast();
-      assertThat(files.paths()).contains(oldest, largest, first, repeat).hasSizeLessThan(6);
+      assertThat(files.renew(saved)).isTrue();
+      time.advance(Duration.ofHours(1));
+    }
+    time.moveWallClock(Duration.ofDays(400));
+
+    try (var files = start()) {
+      time.advance(Duration.ofHours(70));
+      assertThat(saved).exists();
+      time.advance(Duration.ofMinutes(62));
+      assertThat(saved).doesNotExist();
+      assertThat(files.renew(saved)).isFalse();
     }
   }
 
   @Test
   void deletesFilesAfterThreeDaysAndUnfinishedOnesAtOnce() throws IOException {
     SafetySnapshotFiles files = start();
-    Path saved = files.save(DELETE).getLast();
+    Path saved = files.save(DELETE);
     Files.writeString(Path.of(saved + ".tmp"), "left by a crash");
 
     time.advance(Duration.ofHours(71));
@@ -79,11 +82,22 @@ class SafetySnapshotFilesTest {
   }
 
   @Test
+  void aJumpOfTheWallClockDeletesNothing() throws IOException {
+    SafetySnapshotFiles files = start();
+    var _ = files.save(DELETE);
+
+    time.moveWallClock(Duration.ofDays(4));
+    time.advance(Duration.ofMinutes(2));
+
+    assertThat(files.paths()).hasSize(1);
+  }
+
+  @Test
   void leavesTheLastSpaceOfTheDiskToTheLog() throws IOException {
     stateBytes = Files.getFileStore(folder).getTotalSpace();
     SafetySnapshotFiles files = start();
 
-    assertThatThrownBy(() -> files.save(DELETE)).hasMessageContaining("too little free space");
+    assertThatThrownBy(() -> files.save(DELETE)).hasMessageContaining("no room");
     assertThat(files.paths()).isEmpty();
   }
 }

@@ -6,15 +6,22 @@ import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.jspecify.annotations.Nullable;
 
 /// Says on standard error where the leader has saved the data that a command has destroyed, and how
 /// to get them back. Scripts get it too, because their logs are read after the mistake.
 public final class SafetySnapshotNote {
   private final Map<String, String> fields = new HashMap<>();
 
-  public SafetySnapshotNote(Response response) {
+  private SafetySnapshotNote(Response response) {
     for (String field : response.header("X-Consul-Safety-Snapshot").split("&", -1)) {
       String[] parts = field.split("=", 2);
       if (parts.length == 2) {
@@ -27,39 +34,69 @@ public final class SafetySnapshotNote {
     return field("status").equals("saved");
   }
 
-  /// For the delete of all keys.
-  public void printAfterDelete(Terminal terminal) {
-    print(terminal, "", /* offersKeys= */ true);
+  /// Declares the option without which a command refuses to destroy what it could not get back.
+  public static Flag declareOverride(FlagSet flags) {
+    return flags.toggle(
+        "allow-no-undo", "Proceeds even if the leader cannot save a safety snapshot");
+  }
+
+  /// Sends a request that may need a safety snapshot.
+  ///
+  /// @param override the result of [#declareOverride]
+  /// @param failure starts the message of a refusal
+  public static SafetySnapshotNote send(Request request, Flag override, String failure) {
+    request.paramIf(!override.isOn(), "require-undo", "");
+    try (Response response = request.sendOk()) {
+      return new SafetySnapshotNote(response);
+    } catch (ClientError e) {
+      if (e.kind() != FailureKind.NO_UNDO) {
+        throw e;
+      }
+      throw new CommandError(
+          failure + ": " + e.text() + "\nTo proceed without a way back, add -allow-no-undo.");
+    }
+  }
+
+  /// Prints nothing if the delete of a folder needed no snapshot.
+  public void printAfterDelete(String prefix, Terminal terminal) {
+    if (prefix.isEmpty() || !fields.isEmpty()) {
+      print(terminal, "", prefix);
+    }
   }
 
   public void printAfterRestore(Terminal terminal) {
-    print(terminal, " of the restored data", /* offersKeys= */ false);
+    print(terminal, " of the restored data", null);
   }
 
-  private void print(Terminal terminal, String tokenOrigin, boolean offersKeys) {
+  /// @param prefix that of the deleted keys; null after a restore
+  private void print(Terminal terminal, String tokenOrigin, @Nullable String prefix) {
     String server = Quoting.printable(field("server"));
     switch (field("status")) {
       case "empty" -> {}
       case "saved" -> {
-        // After a repeated mistake, only the first file has the data.
-        boolean isRepeat = !field("first").isEmpty();
-        String file = path(isRepeat ? "first" : "file");
-        terminal.error("Server " + server + " has saved the previous state, for up to 72 hours.");
+        String file = ShellWords.quote(field("file"));
+        terminal.error("Server " + server + " has saved the previous state, for 72 hours.");
         terminal.error(
-            (isRepeat ? "This was a repeat. To go back to before the first time" : "To go back")
-                + ", run on "
+            "To go back, run on "
                 + server
                 + ", as root or the agent's user (with ACLs, use a management token"
                 + tokenOrigin
                 + "):");
         terminal.error("  consul snapshot restore " + file);
-        if (offersKeys) {
+        if (prefix != null) {
+          String keys =
+              prefix.isEmpty()
+                  ? ""
+                  : (prefix.startsWith("-") ? " -- " : " ") + ShellWords.quote(prefix);
           terminal.error("To get only the keys back, and keep all other changes, run instead:");
-          terminal.error("  consul kv export -snapshot=" + file + " | consul kv import -");
+          terminal.error("  consul kv export -snapshot=" + file + keys + " | consul kv import -");
         }
-        if (isRepeat) {
-          terminal.error("If the earlier times were intended, undo only this time instead:");
-          terminal.error("  consul snapshot restore " + path("file"));
+        String earlier = Quoting.printable(field("earlier"));
+        if (!earlier.isEmpty() && !earlier.equals("0")) {
+          terminal.error(
+              "To go back further, see the "
+                  + (earlier.equals("1") ? "earlier file" : earlier + " earlier files")
+                  + " in the same directory.");
         }
       }
       case "failed" ->
@@ -73,10 +110,6 @@ public final class SafetySnapshotNote {
               "Warning: no snapshot of the previous state was reported. If the leader has just"
                   + " changed, look in safety-snapshots/ in the data directory of the former one.");
     }
-  }
-
-  private String path(String name) {
-    return ShellWords.quote(field(name));
   }
 
   private String field(String name) {

@@ -29,6 +29,7 @@ public final class KvDelete extends ClientCommand {
   private final Flag recurse =
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
+  private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
   private final Flag message = MessageFlag.declare(flags);
   private final GuardFlags guard = new GuardFlags(flags);
 
@@ -48,7 +49,8 @@ public final class KvDelete extends ClientCommand {
         "Removes one key or a whole prefix",
         """
         Deleting a key that does not exist succeeds. With -recurse and without KEY, the
-        command deletes every key in the store, after the leader has saved a snapshot.
+        command deletes every key in the store. Before that, or the delete of a large
+        folder, the leader saves a snapshot. If it cannot, nothing is deleted.
         A prefix is plain text: "app" includes apple/x, and "app/" does not. On a
         terminal, -recurse reports what it has deleted, and how to restore it.
         """
@@ -143,6 +145,9 @@ public final class KvDelete extends ClientCommand {
     if (key.isEmpty() && !recurse.isOn()) {
       return "Error! Missing KEY argument";
     }
+    if (allowNoUndo.isOn() && (!recurse.isOn() || guard.isSet())) {
+      return "Error! -allow-no-undo needs -recurse, and does not work with -guard";
+    }
     if (!cas.isOn()) {
       return modifyIndex.isSet() ? "Cannot specify -modify-index without -cas!" : "";
     }
@@ -157,17 +162,12 @@ public final class KvDelete extends ClientCommand {
   /// Scripts are spared the requests of the report.
   private int deleteTree(Client client, Request request, String prefix, Terminal terminal) {
     DeletionReport report = terminal.isScreen() ? DeletionReport.before(client, prefix) : null;
-    SafetySnapshotNote note;
-    try (Response response = request.param("recurse", "").sendOk()) {
-      note = new SafetySnapshotNote(response);
-    }
+    var note = SafetySnapshotNote.send(request.param("recurse", ""), allowNoUndo, failure());
     int status = reportSuccess(prefix, terminal);
     if (report != null) {
       report.print(flags, terminal, note.isSaved());
     }
-    if (prefix.isEmpty()) {
-      note.printAfterDelete(terminal);
-    }
+    note.printAfterDelete(prefix, terminal);
     return status;
   }
 

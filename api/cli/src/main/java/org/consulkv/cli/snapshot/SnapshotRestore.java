@@ -20,7 +20,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.Response;
 
 /// `consul snapshot restore`.
 public final class SnapshotRestore extends ClientCommand {
@@ -29,6 +28,7 @@ public final class SnapshotRestore extends ClientCommand {
       flags.toggle("dry-run", "Only checks the file, without contacting an agent");
   private final Flag force =
       flags.toggle("force", "Imports a Consul snapshot even if that could widen access");
+  private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
 
   public SnapshotRestore(StateReader reader) {
     super(RequestScope.DATACENTER, "Error restoring snapshot");
@@ -42,8 +42,8 @@ public final class SnapshotRestore extends ClientCommand {
         "Restores the cluster state from a snapshot",
         """
         This undoes all changes since the snapshot. The leader first saves the present
-        state, and the command says how to go back to it. With ACLs, you need a
-        management token.
+        state, and the command says how to go back to it. If the leader cannot save it,
+        nothing is restored. With ACLs, you need a management token.
 
         FILE may also be a Consul snapshot. The command then reports what it imports
         and omits, and stops if an omission could widen access.
@@ -75,8 +75,8 @@ public final class SnapshotRestore extends ClientCommand {
             progress.then("Restoring");
             return in;
           };
-      try (Response response = request.body(upload, bytes).sendOk()) {
-        note = new SafetySnapshotNote(response);
+      try {
+        note = SafetySnapshotNote.send(request.body(upload, bytes), allowNoUndo, failure());
       } catch (ClientError e) {
         throw e.kind() == FailureKind.REFUSED
             ? new CommandError(failure() + ": " + e.text(), damageHints(data))

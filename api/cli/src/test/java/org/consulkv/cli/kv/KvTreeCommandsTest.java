@@ -135,9 +135,15 @@ class KvTreeCommandsTest {
 
   @Test
   void deletesAllKeysUnderAPrefix() {
-    agent.on("DELETE /v1/kv/a/?recurse=", 200, "true");
+    agent.on("DELETE /v1/kv/a/?recurse=&require-undo=", 200, "true");
     assertThat(shell.run("kv", "delete", "-recurse", "a/")).isZero();
     assertThat(shell.out()).isEqualTo("Success! Deleted keys with prefix: a/\n");
+  }
+
+  @Test
+  void refusesToWaiveTheUndoOfADeleteThatSavesNoSnapshot() {
+    assertThat(shell.run("kv", "delete", "-allow-no-undo", "a")).isEqualTo(1);
+    assertThat(shell.err()).contains("-allow-no-undo needs -recurse");
   }
 
   @Test
@@ -152,7 +158,7 @@ class KvTreeCommandsTest {
   @Test
   void reportsARecursiveDeleteOnlyOnATerminal() {
     agent
-        .on("DELETE /v1/kv/app?recurse=", 200, "true")
+        .on("DELETE /v1/kv/app?recurse=&require-undo=", 200, "true")
         .on("GET /v1/kv/app?keys=", 200, "[\"app\",\"app/a\",\"apple/x\",\"apple/y\",\"apps\"]")
         .on("GET /v1/kv-rollback/app?at=now&recurse=", 400, "History is disabled");
 
@@ -172,7 +178,7 @@ class KvTreeCommandsTest {
   @CsvSource({"200, consul kv rollback -datacenter=b -recurse -at=7 a/", "410, from a backup"})
   void offersARollbackIfTheHistoryHasTheDeletedKeys(int status, String advice) {
     agent
-        .on("DELETE /v1/kv/a/?dc=b&recurse=", 200, "true")
+        .on("DELETE /v1/kv/a/?dc=b&recurse=&require-undo=", 200, "true")
         .on("GET /v1/kv/a/?dc=b&keys=", 200, "[\"a/1\"]")
         .on("GET /v1/kv-rollback/a/?at=now&dc=b&recurse=", 200, "{\"At\":7}")
         .on("GET /v1/kv/a/?at=7&dc=b&keys=&limit=1", status, "[]");

@@ -125,6 +125,7 @@ public final class ApiErrors {
               TLS_REQUIRED,
               TOO_MANY_CONNECTIONS,
               LOCKED,
+              NO_UNDO,
               MISDIRECTED,
               UNHEALTHY ->
               true;
@@ -150,7 +151,7 @@ public final class ApiErrors {
       case ACL_DISABLED -> 401;
       case FORBIDDEN, UNKNOWN_TOKEN, UNVERIFIED_TOKEN, BEFORE_ACCESS, BLOCKED -> 403;
       case NOT_FOUND -> 404;
-      case CONFLICT, LOCKED -> 409;
+      case CONFLICT, LOCKED, NO_UNDO -> 409;
       case MISDIRECTED -> 421;
       case GONE -> 410;
       case TOO_LARGE -> 413;

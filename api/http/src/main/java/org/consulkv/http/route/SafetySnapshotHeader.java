@@ -18,13 +18,13 @@ public final class SafetySnapshotHeader {
 
   public static Response add(Response reply, SafetySnapshot snapshot) {
     return switch (snapshot) {
-      case SafetySnapshot.Saved(String server, String file, String first) ->
+      case SafetySnapshot.Saved(String server, String file, int earlier) ->
           reply.header(
               HEADER,
               "status=saved"
                   + field("server", server)
                   + field("file", file)
-                  + field("first", first));
+                  + field("earlier", Integer.toString(earlier)));
       case SafetySnapshot.Failed(String server, String error) ->
           reply.header(HEADER, "status=failed" + field("server", server) + field("error", error));
       case SafetySnapshot.Empty _ -> reply.header(HEADER, "status=empty");

@@ -34,6 +34,11 @@ public enum Parameter {
   ALL_KEYS("all", BOOL, "Confirms that the empty prefix stands for all keys."),
   BREAK_LOCKS(
       "break-locks", BOOL, "Takes locks from their holders, instead of failing with status 409."),
+  REQUIRE_UNDO(
+      "require-undo",
+      BOOL,
+      "Changes nothing, with status 409, if the request needs a safety snapshot and the leader"
+          + " cannot save one."),
   CAS_ROLLBACK(
       "cas",
       INT,

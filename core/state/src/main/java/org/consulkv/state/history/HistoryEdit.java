@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryEdit {
   /// The latest changes are not evicted while they fit into this part of the limit, so that the
   /// recent past of all keys is complete.
-  private static final int RECENT_DIVISOR = 4;
+  static final int RECENT_DIVISOR = 4;
 
   /// A stamp may be this much older than the last one without indicating a jump of the clock.
   private static final long MAX_SKEW_MILLIS = 60_000;

@@ -32,11 +32,12 @@ public final class RestoreApply {
       case Begin begin -> {
         removeUploads(txn);
         decoder.clear();
-        yield stage(txn, begin.upload(), -1, Bytes.EMPTY);
+        yield stage(txn, begin.upload(), -1, new UploadSpool.InHeap(Bytes.EMPTY));
       }
       case Chunk chunk when part(txn, chunk.upload(), -1).isEmpty() -> NOT_STARTED;
       case Chunk chunk -> {
-        Outcome staged = stage(txn, chunk.upload(), chunk.sequence(), chunk.data());
+        Outcome staged =
+            stage(txn, chunk.upload(), chunk.sequence(), decoder.spool().keep(chunk.data()));
         decode(txn, decoder, chunk);
         yield staged;
       }
@@ -75,7 +76,8 @@ public final class RestoreApply {
     return txn.first(UploadTable.ID, new PartId(upload, sequence));
   }
 
-  private static Outcome stage(Transaction txn, long upload, long sequence, Bytes data) {
+  private static Outcome stage(
+      Transaction txn, long upload, long sequence, UploadSpool.Content data) {
     txn.put(UploadTable.TABLE, new Part(upload, sequence, data, txn.index()));
     return new RestoreOutcome.Staged();
   }
@@ -90,7 +92,7 @@ public final class RestoreApply {
       if (next.isEmpty()) {
         return;
       }
-      decoder.add(txn.schema(), next.get().data(), txn.index());
+      decoder.add(txn, next.get().content());
     }
   }
 
@@ -102,16 +104,16 @@ public final class RestoreApply {
       decoder.clear();
       return refusal.get();
     }
-    List<Bytes> parts = new ArrayList<>();
+    List<UploadSpool.Content> parts = new ArrayList<>();
     for (long sequence = 0; sequence < commit.chunks(); sequence++) {
       Optional<Part> part = part(txn, commit.upload(), sequence);
       if (part.isEmpty()) {
         return new Outcome.Failed("part " + sequence + " of the snapshot is missing");
       }
-      parts.add(part.get().data());
+      parts.add(part.get().content());
     }
     try {
-      StateImage image = decoder.finish(txn.schema(), parts);
+      StateImage image = decoder.finish(txn, parts);
       boolean replacesCopy = CopyGuard.hasCopy(txn);
       restore(txn, image);
       if (copy != null || replacesCopy) {

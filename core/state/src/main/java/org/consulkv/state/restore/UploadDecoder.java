@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.List;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.state.Schema;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.state.SharedRows;
 import org.consulkv.state.StateImage;
+import org.consulkv.state.StateView;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the state of an uploaded snapshot while its parts are applied, so that the last step of a
@@ -15,12 +16,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This is a cache of the [UploadTable], and may be cleared at any time. No outcome depends on it.
 ///
-/// Threading: confined to the apply thread, except for [#bytes] and [#partBytes].
+/// Threading: confined to the apply thread, except for [#bytes], [#partBytes] and [#stateLost].
 public final class UploadDecoder {
   /// An upload counts as abandoned after so many other commands.
   static final int MAX_IDLE_COMMANDS = 65_536;
 
+  private final UploadSpool spool;
   private Parts unread = new Parts();
+  private SharedRows shared = new SharedRows();
+
+  /// The memory of the rows that the state has lost during the upload. They may be shared ones.
+  private final AtomicLong lostBytes = new AtomicLong();
+
+  private volatile long sharedBytes;
   private StateImage.@Nullable Reader reader;
   private boolean failed;
   private int added;
@@ -28,9 +36,24 @@ public final class UploadDecoder {
   private volatile long bytes;
   private volatile long partBytes;
 
-  /// Approximate memory of the rows that were decoded.
+  public UploadDecoder(UploadSpool spool) {
+    this.spool = spool;
+  }
+
+  public UploadSpool spool() {
+    return spool;
+  }
+
+  /// Approximate memory of the rows that were decoded, and that the state does not have too.
   public long bytes() {
-    return bytes;
+    return Math.max(0, bytes - Math.max(0, sharedBytes - lostBytes.get()));
+  }
+
+  /// Reports that the state has replaced or removed rows, which the decoded ones may keep alive.
+  public void stateLost(long rowBytes) {
+    if (sharedBytes > 0) {
+      lostBytes.addAndGet(Math.min(rowBytes, sharedBytes));
+    }
   }
 
   /// The total length of the parts that were added.
@@ -45,6 +68,9 @@ public final class UploadDecoder {
     failed = false;
     added = 0;
     partBytes = 0;
+    shared = new SharedRows();
+    sharedBytes = 0;
+    lostBytes.set(0);
     bytes = 0;
   }
 
@@ -60,46 +86,50 @@ public final class UploadDecoder {
     return added;
   }
 
-  /// @param index of the current command
-  void add(Schema schema, Bytes part, long index) {
+  /// @param present the state of the current command
+  void add(StateView present, UploadSpool.Content part) {
     added++;
     long total = partBytes + part.length();
     partBytes = total;
-    lastPartIndex = index;
+    lastPartIndex = present.index();
     if (failed) {
       return;
     }
     unread.add(part);
     try {
-      StateImage.Reader current = reader(schema);
+      StateImage.Reader current = reader(present);
       current.readAvailable();
+      sharedBytes = shared.savedBytes();
       bytes = current.bytes();
     } catch (IOException _) {
       // `finish` reads all parts again, and so fails in the same way on every server.
       failed = true;
       reader = null;
       bytes = 0;
+    } finally {
+      shared.shareWith(null);
     }
   }
 
   /// Returns the state in the parts, of which the first ones may have been added.
   ///
   /// @throws IOException like [StateImage#read]
-  StateImage finish(Schema schema, List<Bytes> parts) throws IOException {
+  StateImage finish(StateView present, List<UploadSpool.Content> parts) throws IOException {
     if (failed || added > parts.size()) {
       clear();
     }
     parts.subList(added, parts.size()).forEach(unread::add);
     try {
-      return reader(schema).finish();
+      return reader(present).finish();
     } finally {
       clear();
     }
   }
 
-  private StateImage.Reader reader(Schema schema) throws IOException {
+  private StateImage.Reader reader(StateView present) throws IOException {
+    shared.shareWith(present);
     if (reader == null) {
-      reader = new StateImage.Reader(schema, unread);
+      reader = new StateImage.Reader(present.schema(), unread, shared);
     }
     return reader;
   }
@@ -108,11 +138,12 @@ public final class UploadDecoder {
   ///
   /// Threading: confined to the apply thread.
   private static final class Parts extends InputStream {
-    private final ArrayDeque<ByteArrayInputStream> queue = new ArrayDeque<>();
+    private final ArrayDeque<UploadSpool.Content> queue = new ArrayDeque<>();
+    private ByteArrayInputStream current = new ByteArrayInputStream(new byte[0]);
     private long length;
 
-    void add(Bytes part) {
-      queue.add(new ByteArrayInputStream(part.shared()));
+    void add(UploadSpool.Content part) {
+      queue.add(part);
       length += part.length();
     }
 
@@ -132,10 +163,10 @@ public final class UploadDecoder {
       if (length == 0) {
         return wanted == 0 ? 0 : -1;
       }
-      while (queue.element().available() == 0) {
-        queue.remove();
+      while (current.available() == 0) {
+        current = new ByteArrayInputStream(queue.remove().read().shared());
       }
-      int count = queue.element().read(target, offset, wanted);
+      int count = current.read(target, offset, wanted);
       length -= count;
       return count;
     }

@@ -15,6 +15,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.restore.UploadDecoder;
+import org.consulkv.state.restore.UploadSpool;
 import org.jspecify.annotations.Nullable;
 
 /// Applies one large command beside the apply thread, and after it the commands that this thread
@@ -35,7 +36,7 @@ final class BackgroundApply implements Outcome.Pending {
   private final HistoryUsage usage;
 
   /// Stays empty, because the commands of a restore are never accepted.
-  private final UploadDecoder noUpload = new UploadDecoder();
+  private final UploadDecoder noUpload = new UploadDecoder(UploadSpool.NONE);
 
   private final Lock lock;
   private final long limitBytes;

@@ -27,6 +27,7 @@ import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.history.HistoryOutcome;
+import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.ExpiryTables;
@@ -34,6 +35,8 @@ import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreOutcome;
 import org.consulkv.state.restore.UploadDecoder;
+import org.consulkv.state.restore.UploadSpool;
+import org.consulkv.state.restore.UploadTable;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
@@ -64,7 +67,7 @@ public final class Store implements StateMachine<Outcome> {
   private final RecentOutcomes recent;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
-  private final UploadDecoder upload = new UploadDecoder();
+  private volatile UploadDecoder upload = new UploadDecoder(UploadSpool.NONE);
   private final CatalogDigests digests = new CatalogDigests();
   private final TextPool texts = new TextPool();
   private final AtomicLong loads = new AtomicLong();
@@ -113,6 +116,16 @@ public final class Store implements StateMachine<Outcome> {
   /// @param executor runs one task at a time, on another thread than the caller's
   public void applyLargeCommandsOn(Executor executor) {
     largeCommands = executor;
+  }
+
+  /// Keeps the parts of restores there. Call it before the first snapshot or command is applied.
+  public void spoolUploadsIn(UploadSpool spool) {
+    upload = new UploadDecoder(spool);
+  }
+
+  /// The memory that this store needs for a restore, beside its present state.
+  public long bytesToRestore(StateImage.RestoreSize size) {
+    return upload.spool().heapBytes(size.fileBytes()) + size.rowBytes() - size.sharedBytes();
   }
 
   /// The latest snapshot. It contains the effect of every acknowledged command, except in the rows
@@ -220,6 +233,7 @@ public final class Store implements StateMachine<Outcome> {
   private List<Outcome> applyInOrder(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     List<Tagged> tagged = new ArrayList<>(0);
+    Object uploads = snapshot().version(UploadTable.TABLE);
     Transaction txn = database.begin();
     for (Bytes encoded : commands) {
       AttemptTag tag = CommandCodec.attempt(encoded);
@@ -256,6 +270,9 @@ public final class Store implements StateMachine<Outcome> {
       recent.add(command.tag(), command.index(), command.outcome());
     }
     upload.clearIfAbandoned(txn.index());
+    if (!snapshot().version(UploadTable.TABLE).equals(uploads)) {
+      releaseUnusedSpool();
+    }
     for (Outcome outcome : outcomes) {
       if (outcome instanceof HistoryOutcome.Purged purged) {
         changes.purge(purged.key().encoded(), purged.index());
@@ -342,7 +359,8 @@ public final class Store implements StateMachine<Outcome> {
   @Override
   public void restore(InputStream in) throws IOException {
     upload.clear();
-    StateImage image = StateImage.read(Tables.SCHEMA, in);
+    StateImage image =
+        new StateImage.Reader(Tables.SCHEMA, in, UploadTable.spoolingTo(upload.spool())).finish();
     lock.lock();
     try {
       BackgroundApply background = running;
@@ -354,6 +372,7 @@ public final class Store implements StateMachine<Outcome> {
       publish(database.begin(image));
       recent.clear(snapshot().index());
       loads.incrementAndGet();
+      releaseUnusedSpool();
       purgeIndex = image.purgeIndex();
     } finally {
       lock.unlock();
@@ -371,6 +390,12 @@ public final class Store implements StateMachine<Outcome> {
     return snapshot().restoreIndex() + loads.get();
   }
 
+  private void releaseUnusedSpool() {
+    if (!UploadTable.hasParts(snapshot())) {
+      upload.spool().release();
+    }
+  }
+
   private void publish(Transaction txn) {
     database.publish(txn, (next, large) -> notifyObservers(txn, next, large));
   }
@@ -386,12 +411,18 @@ public final class Store implements StateMachine<Outcome> {
     Consumer<Change> currentObserver = observer;
     txn.eachChange(change -> {
       currentObserver.accept(change);
+      if (change.table() == KvTable.TABLE || change.table() == HistoryTables.CHANGES) {
+        upload.stateLost(change.retainedBytes());
+      }
       if (change.table() == KvTable.TABLE) {
         changes.append(change, change.retainedBytes());
         keys.addAndGet((change.after() == null ? 0 : 1) - (change.before() == null ? 0 : 1));
       }
     });
     large.forEach(treeObserver);
+    if (!large.isEmpty() || next.reservation() != null) {
+      upload.stateLost(Long.MAX_VALUE); // their size is not known yet
+    }
     if (txn.replaced()) {
       keys = new AtomicLong(next.everything(KvTable.ID, WatchSet.NONE).count());
       return;

@@ -22,6 +22,7 @@ import org.consulkv.state.Transaction;
 import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.restore.UploadDecoder;
+import org.consulkv.state.restore.UploadSpool;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,7 +141,11 @@ class ApplyMemoryTest {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     LoggedCommand command = LoggedCommand.decode(encoded, new TextPool());
     long before = threads.getCurrentThreadAllocatedBytes();
-    var _ = command.apply(Transaction.unpublished(state), new HistoryUsage(), new UploadDecoder());
+    var _ =
+        command.apply(
+            Transaction.unpublished(state),
+            new HistoryUsage(),
+            new UploadDecoder(UploadSpool.NONE));
     return threads.getCurrentThreadAllocatedBytes() - before;
   }
 

@@ -41,6 +41,7 @@ public record FollowSnapshot(InputStream archive, Path spool, boolean overwrite)
               context.caller(),
               archive,
               spool,
+              /* requiresUndo= */ false,
               received ->
                   ConsulFormat.convertFor(target, received, false)
                       .orElseThrow(() ->

@@ -30,6 +30,7 @@ public enum FailureKind {
   DISABLED,
   TLS_REQUIRED,
   LOCKED,
+  NO_UNDO,
   MISDIRECTED,
   /// Consul does not know a field of the body.
   UNKNOWN_FIELD,

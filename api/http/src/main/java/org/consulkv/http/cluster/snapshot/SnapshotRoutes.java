@@ -36,7 +36,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .documentsHeader("X-Consul-Index")
         .on("PUT", RouteGuard.ACL_WRITE, this::restore)
         .describe("restoreSnapshot", "Restore the state from a snapshot")
-        .takes(Parameter.FORCE)
+        .takes(Parameter.FORCE, Parameter.REQUIRE_UNDO)
         .documentsBody(ApiType.BYTES)
         .documentsHeader(SafetySnapshotHeader.NAME)
         .with(Route.Trait.STREAMS_BODY);
@@ -90,8 +90,9 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
 
   private void restore(ApiRequest request) {
     boolean force = flag(request, Parameter.FORCE);
+    boolean requiresUndo = request.query().isOn(Parameter.REQUIRE_UNDO);
     request.run(
-        new SnapshotOperations.Restore(request.exchange().bodyStream(), spool, force),
+        new SnapshotOperations.Restore(request.exchange().bodyStream(), spool, force, requiresUndo),
         previous -> request.send(SafetySnapshotHeader.add(request.reply(200), previous)));
   }
 }

@@ -134,7 +134,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write")
                 .on("DELETE", RouteGuard.LEFT_TO_OPERATION, KvRoutes::delete)
                 .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
-                .takes(Parameter.RECURSE, Parameter.CAS, Parameter.MESSAGE)
+                .takes(Parameter.RECURSE, Parameter.CAS, Parameter.MESSAGE, Parameter.REQUIRE_UNDO)
                 .documentsHeader(SafetySnapshotHeader.NAME)
                 .documentsPermission("key:write"),
             routes
@@ -525,9 +525,9 @@ public final class KvRoutes {
         query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     String message = query.first(Parameter.MESSAGE);
     var delete = new KvWrites.Delete(key, recurses(request), message);
-    if (delete.isOfAllKeys()) {
+    if (delete.recurse()) {
       request.run(
-          new KvWrites.DeleteAll(message),
+          new KvWrites.DeleteTree(key, message, query.isOn(Parameter.REQUIRE_UNDO)),
           saved ->
               request
                   .responder()

@@ -85,7 +85,12 @@ public final class TxnRoutes {
                 this::subjects))
         .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
         .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
-        .takes(Parameter.DETAILS, Parameter.MESSAGE, Parameter.STALE, Parameter.CONSISTENT)
+        .takes(
+            Parameter.DETAILS,
+            Parameter.MESSAGE,
+            Parameter.STALE,
+            Parameter.CONSISTENT,
+            Parameter.REQUIRE_UNDO)
         .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
         .documentsHeader(SafetySnapshotHeader.NAME)
         .documentsStatus(409);
@@ -151,7 +156,10 @@ public final class TxnRoutes {
           }
           long stateMark = OutputBudget.PROCESS.stateMark();
           request.run(
-              new TxnOperations.Run(transaction, request.query().first(Parameter.MESSAGE)),
+              new TxnOperations.Run(
+                  transaction,
+                  request.query().first(Parameter.MESSAGE),
+                  request.query().isOn(Parameter.REQUIRE_UNDO)),
               result ->
                   request
                       .responder()

@@ -45,6 +45,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.restore.CopyGuard;
@@ -52,7 +53,6 @@ import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.restore.RestoreOutcome;
 import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.store.Store;
-import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -230,13 +230,18 @@ public final class SnapshotOperations {
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
   /// @param force as for [ForeignFormat#convert]
-  public record Restore(InputStream archive, Path spool, boolean force)
+  /// @param requiresUndo as for [SafetySnapshots#before]
+  public record Restore(InputStream archive, Path spool, boolean force, boolean requiresUndo)
       implements OnArchive<SafetySnapshot> {
+    public Restore(InputStream archive, Path spool, boolean force) {
+      this(archive, spool, force, false);
+    }
+
     @Override
     public SafetySnapshot runBlocking(SnapshotOperations snapshots, Context context)
         throws IOException {
       try (archive) {
-        return snapshots.restore(context.caller(), archive, spool, force);
+        return snapshots.restore(context.caller(), this);
       }
     }
   }
@@ -250,11 +255,14 @@ public final class SnapshotOperations {
     }
   }
 
-  SafetySnapshot restore(Caller caller, InputStream archive, Path spool, boolean force) {
+  SafetySnapshot restore(Caller caller, Restore request) {
+    boolean force = request.force();
     ForeignFormat format = foreign;
     Function<UploadedSnapshot, Runnable> convert =
         received -> format == null ? () -> {} : format.convert(received, store.snapshot(), force);
-    Replaced<Runnable> replaced = replaceState(caller, archive, spool, convert, _ -> null);
+    Replaced<Runnable> replaced =
+        replaceState(
+            caller, request.archive(), request.spool(), request.requiresUndo(), convert, _ -> null);
     replaced.converted().run();
     return replaced.previous();
   }
@@ -270,6 +278,7 @@ public final class SnapshotOperations {
       Caller caller,
       InputStream archive,
       Path spool,
+      boolean requiresUndo,
       Function<UploadedSnapshot, R> convert,
       Function<R, RestoreCommand.@Nullable Copy> conditions) {
     if (!restoring.compareAndSet(false, true)) {
@@ -289,7 +298,7 @@ public final class SnapshotOperations {
         Runnable ended = observer.started(Operation.RESTORE);
         await(writes.propose(new RestoreCommand.Begin(upload))); // the state is current now
         adopt(received, copy != null);
-        SafetySnapshot previous = savePrevious(copy);
+        SafetySnapshot previous = savePrevious(copy, requiresUndo);
         upload(received, upload, copy);
         ended.run();
         jump.checkClock(store.snapshot());
@@ -322,9 +331,9 @@ public final class SnapshotOperations {
     await(writes.requireStateVersion(version));
   }
 
-  /// Frees the memory of an upload whose server has stopped. A single row only marks a start.
+  /// Frees the memory of an upload whose server has stopped.
   private void discardAbandonedUpload() {
-    if (store.snapshot().rows(UploadTable.TABLE).count() > 1) {
+    if (UploadTable.hasParts(store.snapshot())) {
       await(writes.propose(new RestoreCommand.Begin(randomSource.below(Long.MAX_VALUE))));
     }
   }
@@ -332,8 +341,12 @@ public final class SnapshotOperations {
   /// Small rows take many times their length in the file.
   private void requireMemory(UploadedSnapshot received) {
     try (InputStream state = received.open()) {
+      var size = StateImage.restoreSize(store.snapshot(), state, HeapShare.INPUT.bytes());
+      boolean allSpool =
+          store.snapshot().version() >= StateVersion.SPOOLED_RESTORES
+              || log.status().peers().size() < 2;
       writes.requireMemoryForRestore(
-          StateImage.restoreBytes(Tables.SCHEMA, state, HeapShare.INPUT.bytes()));
+          allSpool ? store.bytesToRestore(size) : size.fileBytes() + size.rowBytes());
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);
@@ -365,15 +378,18 @@ public final class SnapshotOperations {
 
   /// A copy of a followed cluster that replaces the previous copy loses nothing, unless it
   /// overwrites the changes of clients.
-  private SafetySnapshot savePrevious(RestoreCommand.@Nullable Copy copy) {
+  private SafetySnapshot savePrevious(RestoreCommand.@Nullable Copy copy, boolean requiresUndo) {
     Snapshot state = store.snapshot();
     boolean losesNothing =
         copy != null
             && CopyGuard.hasCopy(state)
             && (!copy.overwrite() || CopyGuard.lostChanges(state, copy.kept()).isEmpty());
-    return losesNothing
-        ? new SafetySnapshot.Empty()
-        : safety.before(SafetySnapshots.Cause.RESTORE).join();
+    if (losesNothing) {
+      return new SafetySnapshot.Empty();
+    }
+    var saved = safety.before(SafetySnapshots.Cause.RESTORE, requiresUndo);
+    await(saved);
+    return saved.join();
   }
 
   private void upload(UploadedSnapshot received, long upload, RestoreCommand.@Nullable Copy copy) {

@@ -30,6 +30,8 @@ enum MemoryDemand {
   FAILURE,
   /// Reports on existing checks; may exceed the capacity by the size of the reserve.
   RESULT,
+  /// A step of a restore, whose state exists beside the present one only until it ends.
+  RESTORE,
   /// Keeps the catalog and sessions up to date; may also use the reserve.
   UPKEEP,
   /// Stores data of clients; refused first.
@@ -50,7 +52,7 @@ enum MemoryDemand {
       case SyncCommand.Stage stage -> onlyDeletes(stage.edits()) ? UPKEEP : DATA;
       case SyncCommand.Commit commit -> onlyDeletes(commit.edits()) ? NONE : DATA;
       case RestoreCommand.Begin _ -> NONE;
-      case RestoreCommand _ -> DATA;
+      case RestoreCommand _ -> RESTORE;
       case ConfigCommand.Set _, ConfigCommand.CompareAndSet _, AclCommand.Create _ -> DATA;
       case CatalogCommand.Register _,
           AgentlessCommand.Register _,

@@ -100,7 +100,7 @@ public final class MemoryGuard {
   ///
   /// @throws ApiException if a server does not have enough memory
   public void admitRestore(long bytes) {
-    admit(MemoryDemand.DATA, bytes);
+    admit(MemoryDemand.RESTORE, bytes);
   }
 
   /// Counts an admitted command until it has its outcome, so that concurrent ones are not all
@@ -132,6 +132,8 @@ public final class MemoryGuard {
         switch (demand) {
           case DATA -> forData;
           case UPKEEP -> capacity;
+          // In a cluster, the capacity leaves half as much free for a second state.
+          case RESTORE -> others.isEmpty() ? capacity : capacity + capacity / 2;
           case RESULT, FAILURE, NONE -> capacity + capacity / RESERVE;
         };
     uncheckedBytes = Math.min(forData, used + capacity / STEPS);

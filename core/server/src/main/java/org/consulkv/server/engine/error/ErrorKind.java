@@ -61,6 +61,8 @@ public enum ErrorKind {
   TOO_MANY_CONNECTIONS,
   /// The request would take a lock from its holder, and does not ask for that.
   LOCKED,
+  /// The request requires a safety snapshot, and none can be saved.
+  NO_UNDO,
   /// The request is for one agent, and may have reached another.
   MISDIRECTED,
   /// The request has succeeded, and its status reports bad health.

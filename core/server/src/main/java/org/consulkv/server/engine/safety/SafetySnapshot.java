@@ -5,8 +5,8 @@ public sealed interface SafetySnapshot {
   /// The state is in a file.
   ///
   /// @param file an absolute path on that server
-  /// @param first the earlier file with which its series began; empty if it begins one
-  record Saved(String server, String file, String first) implements SafetySnapshot {}
+  /// @param earlier the number of older files beside it
+  record Saved(String server, String file, int earlier) implements SafetySnapshot {}
 
   /// No file could be saved.
   record Failed(String server, String error) implements SafetySnapshot {}

@@ -1,4 +1,4 @@
-/// The snapshots that a leader saves before it destroys all keys or the whole state.
+/// The snapshots that a leader saves before it destroys many keys or the whole state.
 @NullMarked
 package org.consulkv.server.engine.safety;
 

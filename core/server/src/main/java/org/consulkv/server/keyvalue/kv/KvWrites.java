@@ -223,34 +223,24 @@ public final class KvWrites {
       this(key, recurse, "");
     }
 
-    public boolean isOfAllKeys() {
-      return recurse && key.encoded().isEmpty();
-    }
-
     @Override
     public boolean needsCurrentState(Context context) {
-      return isOfAllKeys();
+      return recurse;
     }
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      if (!recurse) {
-        return done(context, new KvCommand.Delete(key), message);
-      }
-      return isOfAllKeys()
-          ? new DeleteAll(message).run(context).thenApply(_ -> true)
-          : deleteTree(context, key, message);
+      return recurse
+          ? new DeleteTree(key, message, false).run(context).thenApply(_ -> true)
+          : done(context, new KvCommand.Delete(key), message);
     }
   }
 
-  /// Deletes all keys as [Delete] does, and reports the snapshot that it has saved first.
-  public record DeleteAll(String message)
+  /// Deletes all keys with a prefix as [Delete] does, and reports the snapshot that it has saved.
+  ///
+  /// @param requiresUndo as for [SafetySnapshots#before]
+  public record DeleteTree(Key key, String message, boolean requiresUndo)
       implements OfKey<SafetySnapshot>, RetryableAction<SafetySnapshot> {
-    @Override
-    public Key key() {
-      return Key.of("");
-    }
-
     @Override
     public boolean recurse() {
       return true;
@@ -263,13 +253,21 @@ public final class KvWrites {
 
     @Override
     public CompletableFuture<SafetySnapshot> run(Context context) {
+      if (!SafetySnapshots.isNeededToDelete(List.of(key), context.store().snapshot())) {
+        return delete(context, new SafetySnapshot.Unreported());
+      }
       return context
           .capability(SafetySnapshots.class)
-          .before(SafetySnapshots.Cause.DELETE)
+          .before(SafetySnapshots.Cause.DELETE, requiresUndo)
           .thenCompose(saved -> {
             context.caller().current().require(permission(context)); // saving may take long
-            return deleteTree(context, key(), message).thenApply(_ -> saved);
+            return delete(context, saved);
           });
+    }
+
+    private CompletableFuture<SafetySnapshot> delete(Context context, SafetySnapshot saved) {
+      return done(context, new KvCommand.DeleteTree(key), message)
+          .thenCompose(_ -> context.afterSettling(saved));
     }
 
     @Override
@@ -277,12 +275,6 @@ public final class KvWrites {
       var _ = checked(outcome);
       return new SafetySnapshot.Unreported();
     }
-  }
-
-  private static CompletableFuture<Boolean> deleteTree(
-      Context context, Key prefix, String message) {
-    return done(context, new KvCommand.DeleteTree(prefix), message)
-        .thenCompose(context::afterSettling);
   }
 
   /// Deletes a key if it has this ModifyIndex.

@@ -20,6 +20,7 @@ import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
@@ -35,9 +36,11 @@ public final class TxnOperations {
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
   ///
   /// @param message the reason for its changes of keys, or empty
-  public record Run(TxnCommand transaction, String message) implements RetryableAction<TxnResult> {
+  /// @param requiresUndo as for [SafetySnapshots#before]
+  public record Run(TxnCommand transaction, String message, boolean requiresUndo)
+      implements RetryableAction<TxnResult> {
     public Run(TxnCommand transaction) {
-      this(transaction, "");
+      this(transaction, "", false);
     }
 
     @Override
@@ -102,7 +105,7 @@ public final class TxnOperations {
     @Override
     public boolean needsCurrentState(Context context) {
       return transaction.has(it ->
-          deletesAllKeys(it)
+          deletesTree(it)
               || mayEndSessions(it)
               || SessionPermissions.needsCurrentState(context, TxnPermissions.usedSession(it)));
     }
@@ -116,12 +119,13 @@ public final class TxnOperations {
     @Override
     public CompletableFuture<TxnResult> run(Context context) {
       var _ = context.capability(Transactions.class).check(transaction);
-      if (!transaction.has(TxnOperations::deletesAllKeys) || !isPermitted(transaction, context)) {
+      if (!SafetySnapshots.isNeededToDelete(deletedTrees(transaction), context.store().snapshot())
+          || !isPermitted(transaction, context)) {
         return run(context, context.caller());
       }
       return context
           .capability(SafetySnapshots.class)
-          .before(SafetySnapshots.Cause.DELETE)
+          .before(SafetySnapshots.Cause.DELETE, requiresUndo)
           .thenCompose(
               saved -> // saving may take long
               run(context, context.caller().current()).thenApply(result -> result.after(saved)));
@@ -218,10 +222,13 @@ public final class TxnOperations {
         .isEmpty();
   }
 
-  private static boolean deletesAllKeys(TxnOp operation) {
-    return deletesTree(operation)
-        && operation instanceof TxnOp.KvOp op
-        && op.key().encoded().isEmpty();
+  private static List<Key> deletedTrees(TxnCommand transaction) {
+    return transaction.has(TxnOperations::deletesTree)
+        ? transaction.operations().stream()
+            .filter(TxnOperations::deletesTree)
+            .map(operation -> ((TxnOp.KvOp) operation).key())
+            .toList()
+        : List.of();
   }
 
   private static boolean deletesTree(TxnOp operation) {

@@ -30,7 +30,7 @@ public final class TxnResult {
     return new TxnResult(outcome, caller, isDenied, snapshot);
   }
 
-  /// The snapshot from before a transaction that may delete all keys.
+  /// The snapshot from before a transaction that may delete many keys.
   public SafetySnapshot safetySnapshot() {
     return saved;
   }

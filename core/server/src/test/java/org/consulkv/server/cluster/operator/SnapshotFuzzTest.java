@@ -50,7 +50,9 @@ public class SnapshotFuzzTest extends FuzzTarget {
   private static void state(byte[] file) throws Exception {
     attempt(
         IOException.class,
-        () -> StateImage.restoreBytes(Tables.SCHEMA, new ByteArrayInputStream(file), 256 << 20));
+        () ->
+            StateImage.restoreSize(
+                new Store().snapshot(), new ByteArrayInputStream(file), 256 << 20));
     attempt(
         IOException.class,
         () -> restore(file),

@@ -61,7 +61,9 @@ class SnapshotOperationsTest {
 
     node.server
         .capability(SnapshotOperations.class)
-        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+        .restore(
+            Caller.SYSTEM,
+            new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false));
 
     assertThat(value("key7")).isEqualTo("a value that takes some room 7");
     assertThat(node.get("later")).isEmpty();
@@ -122,7 +124,9 @@ class SnapshotOperationsTest {
     assertThat(answered).isEmpty();
     node.server
         .capability(SnapshotOperations.class)
-        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+        .restore(
+            Caller.SYSTEM,
+            new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false));
     assertThat(answered).hasSize(2);
     assertThat(node.server.blockingQueries().parked()).isZero();
   }
@@ -136,7 +140,9 @@ class SnapshotOperationsTest {
     long lost = node.get("a").orElseThrow().modifyIndex();
     node.server
         .capability(SnapshotOperations.class)
-        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+        .restore(
+            Caller.SYSTEM,
+            new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false));
     long restored = node.store.snapshot().restoreIndex();
 
     ask("a", lost);
@@ -163,7 +169,7 @@ class SnapshotOperationsTest {
     assertThatThrownBy(() ->
             node.server
                 .capability(SnapshotOperations.class)
-                .restore(Caller.SYSTEM, damaged, spool, false))
+                .restore(Caller.SYSTEM, new SnapshotOperations.Restore(damaged, spool, false)))
         .isInstanceOf(ApiException.class);
     assertThat(value("a")).isEqualTo("2");
     assertThat(node.store.snapshot().index()).isEqualTo(index);
@@ -187,7 +193,9 @@ class SnapshotOperationsTest {
 
     try (InputStream archive =
         Files.newInputStream(Path.of("../../tests/conformance/snapshots/consul-1.10.12.snap"))) {
-      assertThatThrownBy(() -> snapshots.restore(Caller.SYSTEM, archive, spool, false))
+      assertThatThrownBy(() ->
+              snapshots.restore(
+                  Caller.SYSTEM, new SnapshotOperations.Restore(archive, spool, false)))
           .isInstanceOf(ApiException.class)
           .hasMessage("failed to restore the snapshot: not a consul-kv snapshot");
     }
@@ -204,13 +212,17 @@ class SnapshotOperationsTest {
           @Override
           public int read(byte[] buffer, int offset, int length) throws IOException {
             var inner = new ByteArrayInputStream(archive);
-            assertThatThrownBy(() -> snapshots.restore(Caller.SYSTEM, inner, spool, false))
+            assertThatThrownBy(() ->
+                    snapshots.restore(
+                        Caller.SYSTEM, new SnapshotOperations.Restore(inner, spool, false)))
                 .hasMessage("another snapshot is being restored; try again later");
             return super.read(buffer, offset, length);
           }
         };
-    snapshots.restore(Caller.SYSTEM, outer, spool, false);
-    snapshots.restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    snapshots.restore(Caller.SYSTEM, new SnapshotOperations.Restore(outer, spool, false));
+    snapshots.restore(
+        Caller.SYSTEM,
+        new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false));
     assertThat(value("a")).isEqualTo("1");
   }
 
@@ -289,13 +301,15 @@ class SnapshotOperationsTest {
     assertThatThrownBy(() ->
             node.server
                 .capability(SnapshotOperations.class)
-                .restore(Caller.SYSTEM, in, spool, false))
+                .restore(Caller.SYSTEM, new SnapshotOperations.Restore(in, spool, false)))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("the log cannot be written");
     node.log.failWith(null);
     node.server
         .capability(SnapshotOperations.class)
-        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+        .restore(
+            Caller.SYSTEM,
+            new SnapshotOperations.Restore(new ByteArrayInputStream(archive), spool, false));
   }
 
   private byte[] save() throws IOException {

@@ -1,0 +1,36 @@
+package org.consulkv.state.history;
+
+import java.util.List;
+import org.consulkv.state.StateView;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+
+/// Measures a recursive delete as the history would count it.
+public final class DeletionSize {
+  private DeletionSize() {}
+
+  /// The size of the latest changes, which the history does not evict; 0 if it is disabled.
+  public static long alwaysRetained(StateView state) {
+    return HistoryQueries.status(state, WatchSet.NONE)
+        .map(status -> status.retention().maxBytes() / HistoryEdit.RECENT_DIVISOR)
+        .orElse(0L);
+  }
+
+  /// Reads no more keys than the limit holds. A key under several prefixes counts for each.
+  public static boolean exceeds(StateView state, List<Key> prefixes, long limitBytes) {
+    long bytes = 0;
+    for (Key prefix : prefixes) {
+      TreeScan<KvEntry> keys = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
+      for (KvEntry entry = keys.next(); entry != null; entry = keys.next()) {
+        bytes += UndoRecord.bytes(entry.key(), "", "", "", entry);
+        if (bytes > limitBytes) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}
