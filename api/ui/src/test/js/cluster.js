@@ -62,9 +62,40 @@ export function clusterTests() {
     await submit(page, "Restore", { "Type dc1": "dc2" });
     await see(page, "does not match");
     assert.equal(await agent.value("restored"), "after");
-    await submit(page, "Restore", { "Type dc1": "dc1" });
+    const { promise: mayContinue, resolve: release } = Promise.withResolvers();
+    await page.route("**/v1/snapshot*", (request) => mayContinue.then(() => request.continue()));
+    try {
+      await submit(page, "Restore", { "Type dc1": "dc1" });
+      await page.keyboard.press("Escape");
+      await page.keyboard.press("Escape");
+      assert.equal(await page.getByRole("dialog").count(), 1, "Escape must not close the dialog");
+      assert.equal(await page.getByRole("button", { name: "Cancel" }).count(), 0);
+      await see(page, "Uploading and restoring");
+    } finally {
+      release(undefined);
+    }
     await gone(page, "Snapshot file");
     await see(page, "The previous state");
     assert.equal(await agent.value("restored"), "before");
+  });
+
+  browserTest("asks before it deletes a folder without a safety snapshot", async (page) => {
+    await agent.put("kv/unsaved/a", "1");
+    // This agent has no data directory, and so never refuses.
+    const refusal = { status: 409, headers: { "X-Consul-Error-Kind": "no-undo" }, body: "no room in safety-snapshots" };
+    await page.route("**/v1/txn*", async (request) => {
+      if (request.request().url().includes("require-undo")) return request.fulfill(refusal);
+      const response = await request.fetch();
+      const report = "status=failed&server=s1&error=no+room";
+      return request.fulfill({ response, headers: { ...response.headers(), "X-Consul-Safety-Snapshot": report } });
+    });
+    await visit(page, "kv/unsaved/");
+    await press(page.locator(".heading"), "Delete");
+    await submit(page, "Delete", { "to confirm": "unsaved/" });
+    await see(page, "no room in safety-snapshots");
+    await field(page, "Proceed without a way back").check();
+    await submit(page, "Delete");
+    await see(page, "Server s1 could not save it: no room");
+    assert.equal(await agent.value("unsaved/a"), null);
   });
 }

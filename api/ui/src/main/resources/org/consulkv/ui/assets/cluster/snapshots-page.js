@@ -2,8 +2,9 @@ import { html, nothing } from "lit";
 import { copyButton } from "../components/copy.js";
 import { download, openDialog, toast } from "../components/dialog.js";
 import { table } from "../components/lists.js";
+import { UndoGuard, showWayBack } from "../components/safety-snapshot.js";
 import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
-import { send, sendWrite } from "../core/api.js";
+import { send } from "../core/api.js";
 import { bytes, count, shortDuration } from "../core/format.js";
 import { route } from "../core/router.js";
 import { View } from "../core/view.js";
@@ -93,9 +94,11 @@ async function save() {
 /** Many clusters are called dc1, so the dialog also names the agent and the servers. */
 function openRestore() {
   const { datacenter } = route;
+  const undo = new UndoGuard();
   openDialog({
     title: `Replace all data in ${datacenter}`,
     action: "Restore",
+    pending: "Uploading and restoring the snapshot. This cannot be cancelled.",
     destructive: true,
     confirmation: datacenter,
     content(dialog) {
@@ -108,34 +111,12 @@ function openRestore() {
         </p>
         <div class="notice warning">${facts({ Datacenter: datacenter, Agent: location.host, Servers: servers })}</div>
         <label>Snapshot file <input name="file" type="file" required /></label>
+        ${undo.field()}
       `;
     },
     async submit(form) {
-      const response = await sendWrite({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) });
-      showWayBack(new URLSearchParams(response.headers.get("X-Consul-Safety-Snapshot") ?? ""));
+      showWayBack(await undo.send({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) }));
       return `Restored ${datacenter}`;
     },
   });
-}
-
-/** @param {URLSearchParams} report says where the leader has saved the state that a restore has replaced */
-function showWayBack(report) {
-  const { status, server, file = "", first, error } = Object.fromEntries(report);
-  if (status === "empty") return;
-  const saved = html`<p>Server ${server} has saved it, for up to 72 hours.</p>
-    ${first ? wayBack("This was a repeat. To go back to before the first time", first) : nothing}
-    ${wayBack(first ? "To undo only this time" : "To go back", file)}`;
-  const missing = error ? `Server ${server} could not save it: ${error}` : "The leader reported no snapshot of it.";
-  openDialog({ title: "The previous state", content: () => (status === "saved" ? saved : problem(missing)) });
-}
-
-/**
- * @param {string} purpose
- * @param {string} file
- */
-function wayBack(purpose, file) {
-  const command = `consul snapshot restore '${file.replaceAll("'", "'\\''")}'`;
-  return html`<p>${purpose}, run on that server:</p>
-    <pre>${command}</pre>
-    ${copyButton("command", command)}`;
 }

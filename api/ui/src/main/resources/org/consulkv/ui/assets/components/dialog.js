@@ -12,6 +12,7 @@ const TOAST_MILLIS = 6000;
  * @property {string} title
  * @property {(dialog: FormDialog) => unknown} content
  * @property {string} [action] the label of the button that submits
+ * @property {string} [pending] is shown while the action runs
  * @property {boolean} [destructive]
  * @property {boolean} [isLogin] other dialogs offer a login if the token has ceased to exist
  * @property {(dialog: FormDialog) => boolean} [isRefused] disables the action; the content must say why
@@ -22,6 +23,7 @@ const TOAST_MILLIS = 6000;
 export class FormDialog extends View {
   #options;
   #progress = "";
+  #isStoppable = false;
   #closed = new AbortController();
 
   /** Aborted when the dialog closes. Long actions stop then. */
@@ -40,6 +42,12 @@ export class FormDialog extends View {
     addEventListener("hashchange", () => this.#close(), { signal: this.signal });
   }
 
+  /** Offers Cancel while the action runs. Only an action that obeys the signal may: a request cannot be taken back. */
+  allowCancel() {
+    this.#isStoppable = true;
+    this.requestUpdate();
+  }
+
   /** @param {string} text */
   report(text) {
     this.#progress = text;
@@ -47,7 +55,8 @@ export class FormDialog extends View {
   }
 
   render() {
-    const { title, content, action, destructive, confirmation } = this.#options;
+    const { title, content, action, destructive, confirmation, pending = "Working…" } = this.#options;
+    const mustWait = this.busy && !this.#isStoppable;
     const confirmationField = html`<label>
       <span>Type <code>${confirmation}</code> to confirm</span>
       <input name="confirmation" autocomplete="off" required />
@@ -62,15 +71,14 @@ export class FormDialog extends View {
     const logIn = html`<button type="button" @click=${() => changes.dispatchEvent(new Event("login"))}>
       Log in again
     </button>`;
-    return html`<dialog aria-label=${title} @close=${this.#close}>
+    const close = html`<button type="button" @click=${this.#close}>${action ? "Cancel" : "Close"}</button>`;
+    return html`<dialog aria-label=${title} closedby=${mustWait ? "none" : "closerequest"} @close=${this.#close}>
       <form class="stack" @submit=${this.#submit}>
         <h2>${title}</h2>
         ${content(this)} ${confirmation ? confirmationField : nothing} ${problem(this.failure)}
         <div class="row">
-          <span class="grow muted" role="status">${this.#progress}</span>
-          ${lacksToken ? logIn : nothing}
-          <button type="button" @click=${this.#close}>${action ? "Cancel" : "Close"}</button>
-          ${action ? submit : nothing}
+          <span class="grow muted" role="status">${mustWait ? pending : this.#progress}</span>
+          ${lacksToken ? logIn : nothing} ${mustWait ? nothing : close} ${action ? submit : nothing}
         </div>
       </form>
     </dialog>`;
@@ -82,6 +90,7 @@ export class FormDialog extends View {
     const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
     const { confirmation, submit, title } = this.#options;
     await this.act(async () => {
+      this.#isStoppable = false;
       if (confirmation && form.get("confirmation") !== confirmation)
         throw new Error("The confirmation does not match.");
       const message = await submit?.(form, this);

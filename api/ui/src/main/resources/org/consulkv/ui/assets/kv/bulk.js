@@ -1,11 +1,12 @@
 // Operations on many keys. They run in batches, so folders may have any size.
-import { ApiError, fetchJson, rule, send, write } from "../core/api.js";
+import { ApiError, fetchJson, rule, send, sendWrite, write } from "../core/api.js";
 import { encodePath } from "../core/router.js";
 import { bindingOf, healthRequest } from "./bindings.js";
 import { isDuration } from "./expiry.js";
 import { checked, decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 import { LockedError, requireNoLockBelow, requireUnlocked } from "./locks.js";
 
+/** @import { UndoGuard } from "../components/safety-snapshot.js" */
 /** @import { Binding, CheckAdoption, Health } from "./bindings.js" */
 /** @typedef {{ TTL?: string, Health?: Health }} Details */
 /** @typedef {Details & { Key: string, Value: string, Flags: string, ModifyIndex: number, Locked: boolean }} Entry */
@@ -63,12 +64,16 @@ const conflictOf = (index) => (index ? "was changed meanwhile" : "exists already
  * Applies all operations or none.
  * @param {Operation[]} operations
  * @param {string} [message] for the history
+ * @param {UndoGuard} [undo] for operations that may delete many keys
  */
-export async function transact(operations, message) {
+export async function transact(operations, message, undo) {
   try {
-    await write({ path: "txn", params: { message }, body: stringifyWithFlags(operations.map((KV) => ({ KV }))) });
+    const request = { path: "txn", params: { message }, body: stringifyWithFlags(operations.map((KV) => ({ KV }))) };
+    const response = await (undo ? undo.send(request) : sendWrite(request));
+    await response.text();
+    return response;
   } catch (error) {
-    if (!(error instanceof ApiError && error.status === 409)) throw error;
+    if (!(error instanceof ApiError && error.status === 409) || error.kind === "no-undo") throw error;
     const { OpIndex, What } = JSON.parse(error.message).Errors[0];
     const { Verb, Key, Index, Binding } = operations[OpIndex];
     if (Verb === "check-unlocked" && !error.isDenied && What.endsWith("is locked"))
@@ -169,21 +174,22 @@ async function requireAbsent(keys, progress) {
  * Deletes a folder, or a key that is unchanged since it was read.
  * @param {string | Entry} target
  * @param {boolean} breaksLocks
+ * @param {UndoGuard} undo
  */
-export async function remove(target, breaksLocks) {
+export async function remove(target, breaksLocks, undo) {
   if (typeof target !== "string") {
     if (!breaksLocks) await requireUnlocked(target);
     return transact([{ Verb: "delete-cas", Key: target.Key, Index: target.ModifyIndex }]);
   }
   const deletion = { Verb: "delete-tree", Key: target };
-  if (breaksLocks) return transact([deletion]);
+  if (breaksLocks) return transact([deletion], undefined, undo);
   await requireNoLockBelow(target);
   try {
-    await transact([{ Verb: "check-unlocked", Key: target }, deletion]);
+    return await transact([{ Verb: "check-unlocked", Key: target }, deletion], undefined, undo);
   } catch (error) {
     // Until an upgrade is finalized, only the check above protects the locks.
     if (!(error instanceof ApiError && error.kind === "upgrade-pending")) throw error;
-    await transact([deletion]);
+    return transact([deletion], undefined, undo);
   }
 }
 

@@ -1,6 +1,7 @@
 // The dialogs of keys and folders.
 import { html, nothing } from "lit";
 import { download, openDialog } from "../components/dialog.js";
+import { UndoGuard, reportsSnapshot, showWayBack } from "../components/safety-snapshot.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
@@ -14,11 +15,12 @@ import { ATTRIBUTES, SeenKey } from "./seen-key.js";
 /** @import { Entry } from "./bulk.js" */
 
 /**
- * Counts keys and shows the number in the dialog, where it stays if the operation fails.
+ * Counts keys and shows the number in the dialog, where it stays if the operation fails. Cancel stops the operation.
  * @param {import("../components/dialog.js").FormDialog} dialog
  * @param {string} verb
  */
 export function progressIn(dialog, verb) {
+  dialog.allowCancel();
   let done = 0;
   const summary = () => `${verb} ${count(done, "key")}`;
   /** @param {number} keys */
@@ -88,6 +90,7 @@ export function openTransfer(source, action) {
 export function openDelete(target) {
   const isFolder = typeof target === "string";
   const Key = isFolder ? target : target.Key;
+  const guard = new UndoGuard();
   let isLocked = !isFolder && target.Locked;
   /** @param {import("../core/view.js").View} dialog */
   const content = (dialog) => {
@@ -98,7 +101,7 @@ export function openDelete(target) {
     const undo = `You can roll it back ${isFolder ? 'with "Undo deletion" in the tab Changes' : "in the tab History"}, within the limits of the history.`;
     return html`<p>This deletes ${isFolder ? folder : "the key"} in ${route.datacenter}.</p>
       <p>${history ? undo : history === false ? "It cannot be undone, because the history is off." : ""}</p>
-      ${isLocked ? breakLocksField() : nothing}`;
+      ${isLocked ? breakLocksField() : nothing} ${guard.field()}`;
   };
   openDialog({
     title: `Delete ${Key}`,
@@ -107,13 +110,17 @@ export function openDelete(target) {
     confirmation: isFolder ? Key : undefined,
     content,
     async submit(form) {
-      try {
-        await remove(target, form.has("break-locks"));
-      } catch (error) {
+      const response = await remove(target, form.has("break-locks"), guard).catch((error) => {
         isLocked ||= error instanceof LockedError;
         throw error;
-      }
-      leaveTo(link("kv", parentOf(Key)));
+      });
+      // A change of the page closes dialogs, so the report opens after it.
+      const parent = link("kv", parentOf(Key));
+      const isLeaving = location.hash !== parent;
+      const report = () => reportsSnapshot(response) && showWayBack(response);
+      if (isLeaving) addEventListener("hashchange", report, { once: true });
+      else report();
+      leaveTo(parent);
       return `Deleted ${Key}`;
     },
   });
