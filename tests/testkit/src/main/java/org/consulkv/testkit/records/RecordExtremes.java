@@ -97,6 +97,17 @@ public final class RecordExtremes {
           .flatMap(kind -> under(":" + kind.getSimpleName(), variants(kind)))
           .toList();
     }
+    if (type.isInterface() && !VALUES.containsKey(type)) {
+      // An open interface is represented by the records that are declared with it.
+      List<Variant> declared =
+          Stream.of(type.getNestHost().getNestMembers())
+              .filter(kind -> kind.isRecord() && type.isAssignableFrom(kind))
+              .flatMap(kind -> under(":" + kind.getSimpleName(), variants(kind)))
+              .toList();
+      if (!declared.isEmpty()) {
+        return declared;
+      }
+    }
     if (type == byte[].class) {
       return variants(Bytes.class).stream()
           .map(each -> new Variant(each.path(), ((Bytes) requireNonNull(each.value())).shared()))
