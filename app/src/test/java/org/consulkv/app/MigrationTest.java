@@ -274,8 +274,11 @@ class MigrationTest {
       send(agent.client(), "PUT", "kv/expiring?ttl=1h", "1");
       List<String> before = FILLED.stream().map(path -> get(agent.client(), path)).toList();
 
-      assertThat(documented("-format=consul back.snap", 0, agent.port))
-          .startsWith("0 Warning")
+      assertThat(documented("-format=consul back.snap", 0, agent.port)).startsWith("1 ");
+      String file = folder.resolve("back.snap").toString();
+      assertThat(
+              agent.consul("snapshot", "save", "-token=" + TOKEN, "-format=consul", "-force", file))
+          .startsWith("Warning")
           .contains("1 templated policies of tokens", "1 TTLs of keys");
 
       send(agent.client(), "DELETE", "kv/?recurse", "");

@@ -48,6 +48,7 @@ final class ClusterComponents {
     var snapshots =
         new SnapshotOperations(
             config.datacenter(),
+            config.acl(),
             log,
             store,
             engine.writes,

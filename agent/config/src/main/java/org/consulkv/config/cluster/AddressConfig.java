@@ -1,11 +1,13 @@
 package org.consulkv.config.cluster;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.base.net.SourceAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.address.IpAddresses;
@@ -39,6 +41,18 @@ public record AddressConfig(
     http = List.copyOf(http);
     https = List.copyOf(https);
     dns = List.copyOf(dns);
+  }
+
+  /// Whether the agent listens only on loopback addresses and Unix sockets.
+  public boolean isLocalOnly() {
+    Stream<String> listeners =
+        Stream.of(http, https, dns)
+            .flatMap(List::stream)
+            .flatMap(
+                it -> it instanceof ListenAddress.Tcp tcp ? Stream.of(tcp.host()) : Stream.empty());
+    return Stream.concat(Stream.of(bind, serfLan, serfWan), listeners)
+        .allMatch(
+            host -> IpAddresses.parse(host).filter(InetAddress::isLoopbackAddress).isPresent());
   }
 
   /// The address from which this agent calls the server port of others.

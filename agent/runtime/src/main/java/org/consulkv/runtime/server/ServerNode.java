@@ -168,6 +168,9 @@ public record ServerNode(
     rollback.add(server::close);
     Executor conditionLog = pools.of("condition-log", 1);
     ConditionLog.start(server.conditions(), conditionLog);
+    if (config.role().dev() && config.addresses().isLocalOnly()) {
+      server.capability(SnapshotOperations.class).restoreDespiteDefaultPolicy();
+    }
     extend.accept(server);
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()

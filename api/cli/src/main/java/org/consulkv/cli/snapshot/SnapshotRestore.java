@@ -27,7 +27,7 @@ public final class SnapshotRestore extends ClientCommand {
   private final Flag dryRun =
       flags.toggle("dry-run", "Only checks the file, without contacting an agent");
   private final Flag force =
-      flags.toggle("force", "Imports a Consul snapshot even if that could widen access");
+      flags.toggle("force", "Restores the snapshot even if that could widen access");
   private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
 
   public SnapshotRestore(StateReader reader) {
@@ -44,6 +44,9 @@ public final class SnapshotRestore extends ClientCommand {
         This undoes all changes since the snapshot. The leader first saves the present
         state, and the command says how to go back to it. If the leader cannot save it,
         nothing is restored. With ACLs, you need a management token.
+
+        A cluster that allows access by default refuses the snapshot of one that denies
+        it, unless it is a -dev agent on the loopback address.
 
         FILE may also be a Consul snapshot. The command then reports what it imports
         and omits, and stops if an omission could widen access.

@@ -40,6 +40,8 @@ public final class SnapshotSave extends ClientCommand {
               "FORMAT",
               "Either native, or for Consul: consul, or a release as in consul-1.7")
           .byDefault("native");
+  private final Flag force =
+      flags.toggle("force", "Saves for Consul even if keys lose their TTLs or health checks");
 
   public SnapshotSave() {
     super(RequestScope.DATACENTER, "Error saving snapshot");
@@ -67,6 +69,7 @@ public final class SnapshotSave extends ClientCommand {
       return terminal.fail("Unknown format: " + format.text() + " (expected native or consul)");
     }
     Request request = client.get("/v1/snapshot");
+    request.paramIf(forConsul && force.isOn(), "force", "true");
     Path file = Path.of(name(given, client));
     if (given.endsWith("/") || Files.isDirectory(file)) {
       return terminal.fail(failure() + ": " + given + " is a directory; add the name of a file");

@@ -94,7 +94,7 @@ public enum Parameter {
   FILTER("filter", STRING, "Only results that match this expression."),
   FILTER_KEYS("filter", STRING, "Only keys that match this expression."),
   FLAGS("flags", UINT64, "A number that is stored with the value."),
-  FORCE("force", BOOL, "Restores a Consul snapshot even if protections would be lost."),
+  FORCE("force", BOOL, "Proceeds even if access control, TTLs or checks of keys would be lost."),
   FORMAT_HEALTH("format", STRING, "\"text\" for only the status."),
   FORMAT_METRICS("format", STRING, "\"prometheus\" for that text format."),
   FORMAT_SNAPSHOT(

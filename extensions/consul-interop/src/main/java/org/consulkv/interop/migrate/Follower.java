@@ -59,6 +59,8 @@ final class Follower {
   /// Whether the next copy may discard changes of the new cluster; true only for the first.
   private boolean overwriting;
 
+  private boolean forced;
+
   /// The new cluster has all changes that the old one had at this time.
   private long currentAsOfNanos = System.nanoTime();
 
@@ -70,7 +72,7 @@ final class Follower {
   }
 
   /// Protects against mixed-up addresses, and against a second run after the switch.
-  void requireUsableTarget(boolean overwrite) {
+  void requireUsableTarget(boolean overwrite, boolean force) {
     String leader = source.get("/v1/status/leader").sendOk().text().strip();
     selectToken();
     if (leader.equals(target.get("/v1/status/leader").sendOk().text().strip())) {
@@ -80,6 +82,7 @@ final class Follower {
     }
     requireSameProtection();
     overwriting = overwrite;
+    forced = force;
     if (!overwrite && hasData(target)) {
       throw new CommandError(
           "The new cluster has keys or services; use -overwrite to replace its state");
@@ -173,7 +176,11 @@ final class Follower {
 
   private Response requestSnapshot(Progress progress) {
     progress.step("Waiting for the snapshot");
-    return source.get("/v1/snapshot").param("format", "consul").sendOk();
+    return source
+        .get("/v1/snapshot")
+        .param("format", "consul")
+        .param("force", String.valueOf(forced))
+        .sendOk();
   }
 
   private void upload(Supplier<InputStream> snapshot, long bytes) {

@@ -38,6 +38,8 @@ final class MigrateFollow extends ClientCommand {
   private final Flag overwrite =
       flags.toggle(
           "overwrite", "Lets the first copy discard data that the new cluster already has");
+  private final Flag force =
+      flags.toggle("force", "Copies from consul-kv even if keys lose TTLs or health checks");
   private final Flag switchNow =
       flags.toggle("switch", "Switches at once instead of reading standard input");
 
@@ -88,7 +90,7 @@ final class MigrateFollow extends ClientCommand {
             token,
             client.withTimeout(timeout.duration()),
             terminal);
-    follower.requireUsableTarget(overwrite.isOn());
+    follower.requireUsableTarget(overwrite.isOn(), force.isOn());
     if (switchNow.isOn()) {
       return trySwitch(follower, terminal) ? ExitCode.OK : ExitCode.FAILED;
     }

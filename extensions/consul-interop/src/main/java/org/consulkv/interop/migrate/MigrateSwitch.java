@@ -35,7 +35,7 @@ final class MigrateSwitch extends ClientCommand {
   private final Flag overwrite =
       flags.toggle("overwrite", "Discards data that the new servers already have");
   private final Flag force =
-      flags.toggle("force", "Imports Consul's state even if that could widen access");
+      flags.toggle("force", "Proceeds even if access control or, with -back, TTLs are lost");
   private final Flag keepKey = flags.toggle("keep-key", "Does not change the gossip key");
   private final Flag timeout =
       flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request and each wait");
@@ -79,9 +79,8 @@ final class MigrateSwitch extends ClientCommand {
     if (!limit.isPositive()) {
       return terminal.fail("The -timeout must be positive");
     }
-    if (back.isOn()
-        && (stopCommand.isSet() || overwrite.isOn() || force.isOn() || keepKey.isOn())) {
-      return terminal.fail("-back excludes -stop-command, -overwrite, -force and -keep-key");
+    if (back.isOn() && (stopCommand.isSet() || overwrite.isOn() || keepKey.isOn())) {
+      return terminal.fail("-back excludes -stop-command, -overwrite and -keep-key");
     }
     Token token = source.token(terminal);
     var ours = new NewServers(client.withTimeout(limit), token);
@@ -129,7 +128,9 @@ final class MigrateSwitch extends ClientCommand {
   }
 
   private int goBack(NewServers ours, Token token, Terminal terminal) throws IOException {
-    var steps = new SwitchBack(ours, oldServers(token, terminal), terminal, timeout.duration());
+    var steps =
+        new SwitchBack(
+            ours, oldServers(token, terminal), terminal, timeout.duration(), force.isOn());
     steps.check();
     if (dryRun.isOn()) {
       return passed(terminal);

@@ -15,7 +15,9 @@ import org.consulkv.protocol.json.JsonObject;
 /// Threading: confined to one thread.
 ///
 /// @param limit for each wait
-record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Duration limit) {
+/// @param force whether keys may lose their TTLs and health checks
+record SwitchBack(
+    NewServers ours, List<OldServer> old, Terminal terminal, Duration limit, boolean force) {
   /// Changes nothing.
   ///
   /// @throws CommandError if the switch must not start
@@ -45,7 +47,11 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
   private String export(FileChannel file) throws IOException {
     int minor = old.stream().mapToInt(OldServer::minorRelease).min().orElseThrow();
     return Requests.download(
-        ours.api().get("/v1/snapshot").param("format", "consul-1." + minor + "-detached"), file);
+        ours.api()
+            .get("/v1/snapshot")
+            .param("format", "consul-1." + minor + "-detached")
+            .param("force", String.valueOf(force)),
+        file);
   }
 
   private OldServer leader() {

@@ -11,6 +11,8 @@ import org.consulkv.server.cluster.operator.UploadedSnapshot;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExpiryTables;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,7 @@ public record ConsulFormat(KeyEncryption encryption) implements ForeignFormat {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server");
 
   @Override
-  public Converted export(String name, Snapshot state) {
+  public Converted export(String name, Snapshot state, boolean force) {
     Matcher parts = Pattern.compile("consul(?:-1\\.([0-9]{1,2}))?(-detached)?").matcher(name);
     if (!parts.matches()) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "format must be native or consul");
@@ -33,9 +35,27 @@ public record ConsulFormat(KeyEncryption encryption) implements ForeignFormat {
             : Integer.parseInt(parts.group(1));
     var servers = new ConsulExport.Target(minor, parts.group(2) != null);
     servers.requireSupport(state);
+    if (!force) {
+      requireOnlyPlainKeys(state);
+    }
     return new Converted(
         out -> ConsulExport.write(state, encryption, servers, out),
         servers.omissions(state, encryption).omitted());
+  }
+
+  /// Readers take such a key as proof that its writer is alive, and Consul would keep it for ever.
+  private static void requireOnlyPlainKeys(Snapshot state) {
+    long expiring = state.rows(ExpiryTables.DEADLINES).count();
+    long checked = state.rows(BindingTables.BINDINGS).count();
+    if (expiring + checked > 0) {
+      throw new ApiException(
+          ErrorKind.CONFLICT,
+          "Consul would make expiring and health-checked keys permanent and passing; delete them,"
+              + " or accept that with -force or ?force: expiring="
+              + expiring
+              + " health_checked="
+              + checked);
+    }
   }
 
   @Override

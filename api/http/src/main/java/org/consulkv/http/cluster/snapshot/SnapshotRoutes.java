@@ -32,7 +32,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .at("/v1/snapshot")
         .on("GET", RouteGuard.ACL_WRITE, this::save)
         .describe("saveSnapshot", "Save a snapshot of the state", ApiType.BYTES)
-        .takes(Parameter.STALE, Parameter.FORMAT_SNAPSHOT)
+        .takes(Parameter.STALE, Parameter.FORMAT_SNAPSHOT, Parameter.FORCE)
         .documentsHeader("X-Consul-Index")
         .on("PUT", RouteGuard.ACL_WRITE, this::restore)
         .describe("restoreSnapshot", "Restore the state from a snapshot")
@@ -58,7 +58,9 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     Consistency consistency =
         request.query().has(Parameter.STALE) ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
-    var save = new SnapshotOperations.Save(request.query().first(Parameter.FORMAT_SNAPSHOT));
+    var save =
+        new SnapshotOperations.Save(
+            request.query().first(Parameter.FORMAT_SNAPSHOT), flag(request, Parameter.FORCE));
     var source = OutputBudget.Shared.ofState(OutputBudget.PROCESS.stateMark());
     reading.run(
         request, options, save, (export, answered) -> send(request, answered, export, source));

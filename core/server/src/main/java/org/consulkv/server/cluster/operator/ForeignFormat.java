@@ -11,7 +11,8 @@ public interface ForeignFormat {
   record Converted(SnapshotImage image, Map<String, Long> omitted) {}
 
   /// @param name of the format as the caller wrote it, which may be unknown
-  Converted export(String name, Snapshot state);
+  /// @param force whether to accept that keys lose their TTLs and health checks
+  Converted export(String name, Snapshot state, boolean force);
 
   /// Converts an upload to the native format if it has this one, and otherwise leaves it unchanged.
   ///

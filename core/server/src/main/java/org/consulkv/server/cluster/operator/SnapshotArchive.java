@@ -42,14 +42,20 @@ public final class SnapshotArchive {
   }
 
   static SnapshotArchive of(
-      SnapshotImage image, long index, long term, List<Peer> peers, Instant at) throws IOException {
+      SnapshotImage image,
+      long index,
+      long term,
+      List<Peer> peers,
+      String defaultPolicy,
+      Instant at)
+      throws IOException {
     MessageDigest sum = Sha256.newDigest();
     var counter = new Counter();
     try (var out = new DigestOutputStream(counter, sum)) {
       image.writeTo(out);
     }
     String id = term + "-" + index + "-" + at.toEpochMilli();
-    var meta = new SnapshotMeta(id, index, term, peers, counter.count);
+    var meta = new SnapshotMeta(id, index, term, peers, counter.count, defaultPolicy);
     return new SnapshotArchive(image, meta, hex(sum), at);
   }
 
@@ -59,7 +65,7 @@ public final class SnapshotArchive {
   public static void verify(Path file) throws IOException {
     try (InputStream in = DirectInput.open(file);
         var tar = new GZIPInputStream(in, 1 << 16)) {
-      UploadedSnapshot.read(tar, OutputStream.nullOutputStream(), Long.MAX_VALUE);
+      String _ = UploadedSnapshot.read(tar, OutputStream.nullOutputStream(), Long.MAX_VALUE);
     } catch (EOFException e) {
       throw new IOException("unexpected EOF", e);
     }

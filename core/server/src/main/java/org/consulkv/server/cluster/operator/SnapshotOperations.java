@@ -39,6 +39,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.safety.SafetySnapshot;
 import org.consulkv.server.engine.safety.SafetySnapshots;
+import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Command;
@@ -77,6 +78,7 @@ public final class SnapshotOperations {
   private final FairQueue saves;
 
   private final String datacenter;
+  private final DefaultPolicyGuard policyGuard;
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final CommandProposer writes;
@@ -93,6 +95,7 @@ public final class SnapshotOperations {
 
   public SnapshotOperations(
       String datacenter,
+      AclSettings acl,
       ReplicatedLog<Outcome> log,
       Store store,
       CommandProposer writes,
@@ -110,6 +113,7 @@ public final class SnapshotOperations {
             FairQueue.QueueLimits.of(
                 MAX_WAITING_SAVES, MAX_WAIT, timers, Overload.of("snapshots")));
     this.datacenter = datacenter;
+    policyGuard = new DefaultPolicyGuard(acl);
     this.log = log;
     this.store = store;
     this.writes = writes;
@@ -140,6 +144,11 @@ public final class SnapshotOperations {
   /// Without this call, only the native format can be saved and restored.
   public void convertWith(ForeignFormat format) {
     foreign = format;
+  }
+
+  /// Lets a server that no other machine can reach restore the snapshots of protected clusters.
+  public void restoreDespiteDefaultPolicy() {
+    policyGuard.disable();
   }
 
   public ScheduleStatus schedule() {
@@ -181,8 +190,9 @@ public final class SnapshotOperations {
   /// As [SnapshotOperations#save].
   ///
   /// @param format a name that the [ForeignFormat] knows; empty or `native` for our own
-  public record Save(String format) implements OnArchive<Export> {
-    public static final Save NATIVE = new Save("");
+  /// @param force as for [ForeignFormat#export]
+  public record Save(String format, boolean force) implements OnArchive<Export> {
+    public static final Save NATIVE = new Save("", false);
 
     @Override
     public boolean isQuery() {
@@ -218,7 +228,7 @@ public final class SnapshotOperations {
             "format must be native: this server has no extension for others");
       }
       Snapshot state = snapshots.store.exactSnapshot().get();
-      ForeignFormat.Converted converted = foreign.export(format, state);
+      ForeignFormat.Converted converted = foreign.export(format, state, force);
       return new Export(snapshots.archive(state.index(), converted.image()), converted.omitted());
     }
   }
@@ -229,7 +239,7 @@ public final class SnapshotOperations {
   ///
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
-  /// @param force as for [ForeignFormat#convert]
+  /// @param force as for [ForeignFormat#convert]; also skips the [DefaultPolicyGuard]
   /// @param requiresUndo as for [SafetySnapshots#before]
   public record Restore(InputStream archive, Path spool, boolean force, boolean requiresUndo)
       implements OnArchive<SafetySnapshot> {
@@ -249,7 +259,8 @@ public final class SnapshotOperations {
   private SnapshotArchive archive(long index, SnapshotImage image) {
     LogStatus status = log.status();
     try {
-      return SnapshotArchive.of(image, index, status.term(), status.peers(), clock.now());
+      return SnapshotArchive.of(
+          image, index, status.term(), status.peers(), policyGuard.policy(), clock.now());
     } catch (IOException e) {
       throw new ApiException(ErrorKind.INTERNAL, "failed to take the snapshot: " + e, e);
     }
@@ -259,7 +270,14 @@ public final class SnapshotOperations {
     boolean force = request.force();
     ForeignFormat format = foreign;
     Function<UploadedSnapshot, Runnable> convert =
-        received -> format == null ? () -> {} : format.convert(received, store.snapshot(), force);
+        received -> {
+          Runnable report =
+              format == null ? () -> {} : format.convert(received, store.snapshot(), force);
+          if (!force) {
+            policyGuard.check(received);
+          }
+          return report;
+        };
     Replaced<Runnable> replaced =
         replaceState(
             caller, request.archive(), request.spool(), request.requiresUndo(), convert, _ -> null);

@@ -46,9 +46,16 @@ public final class UploadedSnapshot implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Path state;
+  private final String defaultPolicy;
 
-  private UploadedSnapshot(Path state) {
+  private UploadedSnapshot(Path state, String defaultPolicy) {
     this.state = state;
+    this.defaultPolicy = defaultPolicy;
+  }
+
+  /// As in [SnapshotMeta]; empty if the archive states none.
+  String defaultPolicy() {
+    return defaultPolicy;
   }
 
   /// Deletes the files that a crash has left, because no purge reaches their values. Call it before
@@ -85,11 +92,12 @@ public final class UploadedSnapshot implements AutoCloseable {
     boolean good = false;
     try {
       Files.delete(file); // it has only reserved the name
+      String policy;
       try (OutputStream state = DurableFiles.createSecret(file)) {
-        read(decompress(in), state, limitBytes);
+        policy = SnapshotMeta.defaultPolicyOf(read(decompress(in), state, limitBytes));
       }
       good = true;
-      return new UploadedSnapshot(file);
+      return new UploadedSnapshot(file, policy);
     } catch (IOException e) {
       throw refused("failed to read snapshot file: " + reason(e), e);
     } finally {
@@ -147,7 +155,10 @@ public final class UploadedSnapshot implements AutoCloseable {
   }
 
   /// Copies the state from a decompressed archive, and verifies the checksums.
-  static void read(InputStream tar, OutputStream state, long limitBytes) throws IOException {
+  ///
+  /// @return the text of `meta.json`
+  static String read(InputStream tar, OutputStream state, long limitBytes) throws IOException {
+    String meta = "";
     long remainingBytes = limitBytes;
     Map<String, String> sums = new HashMap<>();
     Map<String, String> expected = new HashMap<>();
@@ -167,7 +178,7 @@ public final class UploadedSnapshot implements AutoCloseable {
       remainingBytes -= header.size();
       MessageDigest digest = Sha256.newDigest();
       switch (header.name()) {
-        case SnapshotArchive.META -> copySmall(tar, header, digest);
+        case SnapshotArchive.META -> meta = copySmall(tar, header, digest);
         case SnapshotArchive.STATE -> copy(tar, header.size(), digest, state);
         case SnapshotArchive.SUMS -> expected.putAll(parse(copySmall(tar, header, digest)));
         default -> {
@@ -183,6 +194,7 @@ public final class UploadedSnapshot implements AutoCloseable {
     }
     drain(tar);
     verify(sums, expected);
+    return meta;
   }
 
   private static void verify(Map<String, String> sums, Map<String, String> expected)

@@ -64,7 +64,7 @@ class SnapshotArchiveTest {
         .isEqualTo(
             "{\"Version\":1,\"ID\":\"3-42-1000\",\"Index\":42,\"Term\":3,\"Configuration\":"
                 + "{\"Servers\":[{\"Suffrage\":0,\"ID\":\"n\",\"Address\":\"127.0.0.1:8300\"}]},"
-                + "\"ConfigurationIndex\":1,\"Size\":220000}");
+                + "\"ConfigurationIndex\":1,\"Size\":220000,\"ACLDefaultPolicy\":\"allow\"}");
   }
 
   @Test
@@ -145,6 +145,7 @@ class SnapshotArchiveTest {
         42,
         3,
         List.of(new Peer("n", "127.0.0.1:8300", true)),
+        "allow",
         Instant.ofEpochSecond(1));
   }
 

@@ -110,7 +110,8 @@ public class SnapshotFuzzTest extends FuzzTarget {
     }
     seeds.add(Named.input("file", save(new Store())));
     var archive = new ByteArrayOutputStream();
-    SnapshotArchive.of(new Store().capture(), 1, 1, List.of(), Instant.EPOCH).writeTo(archive);
+    SnapshotArchive.of(new Store().capture(), 1, 1, List.of(), "allow", Instant.EPOCH)
+        .writeTo(archive);
     try (var tar = new GZIPInputStream(new ByteArrayInputStream(archive.toByteArray()))) {
       seeds.add(Named.input("tar", tar.readAllBytes()));
     }

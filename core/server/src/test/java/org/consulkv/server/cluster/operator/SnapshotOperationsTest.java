@@ -178,7 +178,9 @@ class SnapshotOperationsTest {
   @Test
   void refusesToSaveInAForeignFormatWithoutAnExtension() {
     var save =
-        node.server.gateway().execute(Envelope.ofSystem(), new SnapshotOperations.Save("consul"));
+        node.server
+            .gateway()
+            .execute(Envelope.ofSystem(), new SnapshotOperations.Save("consul", false));
 
     assertThatThrownBy(save::join)
         .cause()
