@@ -219,6 +219,7 @@ public final class KvRoutes {
                     Parameter.MESSAGE),
             routes
                 .at("/v1/kv-secret/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
                 .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::secret)
                 .describe(
                     "getFolderSecret",
