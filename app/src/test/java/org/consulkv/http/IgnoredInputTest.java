@@ -44,8 +44,8 @@ class IgnoredInputTest {
           "cached",
           "pretty");
 
-  /// Parameters whose effect shows only in a later request, with several nodes or in a log. The
-  /// recorded scenarios and the tests of their routes cover them.
+  /// Parameters whose effect shows only in a later request, with several nodes, on a full disk or
+  /// in a log. The recorded scenarios and the tests of their routes cover them.
   private static final Set<String> INDIRECT =
       Set.of(
           "near",
@@ -65,6 +65,8 @@ class IgnoredInputTest {
           "listOutages?service",
           "readToken?expanded",
           "deleteKey?recurse",
+          "deleteKey?require-undo",
+          "runTransaction?require-undo",
           "rollBackKey?recurse",
           "previewRollback?recurse",
           "runTransaction?details",
