@@ -16,6 +16,9 @@ public final class SecretUrls {
   /// Shorter parts of a URL are ordinary words and numbers, such as `api` and `true`.
   public static final int MIN_SECRET_CHARS = 6;
 
+  /// Shorter values of a query may be names, which a text can contain for other reasons.
+  private static final int MIN_KEY_CHARS = 16;
+
   private SecretUrls() {}
 
   /// Whether it has the scheme `http` or `https`, a host, and a numeric port if any.
@@ -34,13 +37,15 @@ public final class SecretUrls {
   }
 
   /// Removes the longer values of a URL's query where a text, such as an error page, quotes them as
-  /// `name=value`.
+  /// `name=value`, and those as long as an API key wherever they are.
   public static String withoutParametersOf(String url, String text) {
     int query = url.indexOf('?');
     String result = text;
     for (String parameter : Splitter.split(query < 0 ? "" : url.substring(query + 1), '&')) {
       int value = parameter.indexOf('=') + 1;
-      if (value > 1 && parameter.length() - value >= MIN_SECRET_CHARS) {
+      if (parameter.length() - value >= MIN_KEY_CHARS) {
+        result = result.replace(parameter.substring(value), "...");
+      } else if (value > 1 && parameter.length() - value >= MIN_SECRET_CHARS) {
         result = result.replace(parameter, parameter.substring(0, value) + "...");
       }
     }

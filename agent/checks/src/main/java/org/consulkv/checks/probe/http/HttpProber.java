@@ -86,7 +86,7 @@ public final class HttpProber implements Prober {
             + " "
             + shownUrl
             + ": "
-            + response.status().orElseThrow().text()
+            + SecretUrls.withoutParametersOf(probe.url(), response.status().orElseThrow().text())
             + problem.map(text -> " (" + text + ")").orElse("")
             + " Output: "
             + SecretUrls.withoutParametersOf(probe.url(), response.body());

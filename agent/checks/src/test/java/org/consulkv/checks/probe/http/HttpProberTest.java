@@ -116,6 +116,20 @@ class HttpProberTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "api_key=0123456789abcdef, Unauthorized, unknown key 0123456789abcdef",
+    "0123456789abcdef, Unauthorized, no page /ready?0123456789abcdef",
+    "api_key=abcdef, No page /ready?api_key=abcdef, sorry"
+  })
+  void keepsAKeyThatTheResponseQuotesOutOfTheOutput(String query, String reason, String body) {
+    String origin = serve(true, "HTTP/1.1 401 " + reason + "\r\n\r\n" + body + " for payments");
+
+    CheckResult result = get(origin + "/ready?" + query + "&service=payments");
+
+    assertThat(result.output()).endsWith(" for payments").doesNotContain("abcdef");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"http://a b/?key=a \"secret", "ftp://me:secret@h", "h:80/#secret"})
   void keepsTheCredentialsOfAMalformedUrlOutOfTheOutput(String url) {
     assertThat(get(url).output()).startsWith("Get ").doesNotContain("secret");
