@@ -147,7 +147,10 @@ public final class KvRollback extends ClientCommand {
     }
     String name = key.isEmpty() ? "all keys" : key;
     if (result.number("Written") + result.number("Deleted") == 0) {
-      terminal.print("No changes: nothing in " + name + " differs from that point");
+      terminal.print(
+          "No changes: nothing to roll back in "
+              + name
+              + ". Keys of sessions with Behavior=delete are skipped");
       return ExitCode.OK;
     }
     terminal.print(

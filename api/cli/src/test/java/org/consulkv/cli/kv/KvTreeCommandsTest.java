@@ -61,6 +61,16 @@ class KvTreeCommandsTest {
   }
 
   @Test
+  void doesNotClaimThatAKeyWhichARollbackMayHaveSkippedIsUnchanged() {
+    agent.on("PUT /v1/kv-rollback/a?at=5", 200, "{\"Written\": 0, \"Deleted\": 0}");
+    assertThat(shell.run("kv", "rollback", "-at=5", "a")).isZero();
+    assertThat(shell.out())
+        .isEqualTo(
+            "No changes: nothing to roll back in a. Keys of sessions with Behavior=delete are"
+                + " skipped\n");
+  }
+
+  @Test
   void reportsNoSuccessForAPurgeOfAnUnknownKey() {
     agent.on("PUT /v1/kv-purge/a?details=", 200, "{\"UnknownKey\": true}");
     assertThat(shell.run("kv", "purge", "a")).isOne();
