@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,6 +23,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.HeldLocks;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
@@ -44,6 +46,10 @@ class HistoryApplyTest {
   /// Runs random commands. The time of each is ten times its index.
   private static final class Run {
     final NavigableMap<Long, List<KvEntry>> states = new TreeMap<>();
+
+    /// By index, the keys that were to end with their session.
+    final Map<Long, List<Key>> ephemeral = new TreeMap<>();
+
     final KvGen kv;
     final Gen gen;
     TestStore store = new TestStore();
@@ -86,7 +92,14 @@ class HistoryApplyTest {
       Outcome outcome = store.apply(stamped);
       twin.apply(stamped);
       assertThat(store.checksum()).isEqualTo(twin.checksum());
-      states.put(index, KvQueries.list(view(), WatchSet.NONE, ALL).value());
+      List<KvEntry> entries = KvQueries.list(view(), WatchSet.NONE, ALL).value();
+      states.put(index, entries);
+      ephemeral.put(
+          index,
+          entries.stream()
+              .filter(it -> HeldLocks.isEphemeral(view(), it))
+              .map(KvEntry::key)
+              .toList());
       return outcome;
     }
 
@@ -112,6 +125,21 @@ class HistoryApplyTest {
     List<KvEntry> expected(Key prefix, long index) {
       return Objects.requireNonNull(states.get(index)).stream()
           .filter(entry -> entry.key().encoded().startsWith(prefix.encoded()))
+          .toList();
+    }
+
+    /// The entries of the target, except that keys stay as they were before the last command if
+    /// they were to end with their session then, or at the target.
+    List<KvEntry> expectedAfterRollback(Key prefix, long target) {
+      long before = store.index() - 1;
+      List<Key> skipped =
+          Stream.of(target, before)
+              .flatMap(index -> Objects.requireNonNull(ephemeral.get(index)).stream())
+              .toList();
+      return Stream.concat(
+              expected(prefix, target).stream().filter(it -> !skipped.contains(it.key())),
+              expected(prefix, before).stream().filter(it -> skipped.contains(it.key())))
+          .sorted(Comparator.comparing(it -> it.key().encoded()))
           .toList();
     }
 
@@ -196,7 +224,7 @@ class HistoryApplyTest {
                   prefix, true, HistoryPoint.ofIndex(index), false, 0, false))
           instanceof HistoryOutcome.Restored) {
         assertThat(contents(run.expected(prefix, run.store.index())))
-            .isEqualTo(contents(run.expected(prefix, index)));
+            .isEqualTo(contents(run.expectedAfterRollback(prefix, index)));
       }
     }
   }
@@ -244,7 +272,7 @@ class HistoryApplyTest {
     run.apply(
         new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(target), false, 0, true));
     assertThat(contents(run.expected(prefix, last + 1)))
-        .isEqualTo(contents(run.expected(prefix, target)));
+        .isEqualTo(contents(run.expectedAfterRollback(prefix, target)));
     run.apply(
         new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(last), false, 0, true));
     assertThat(contents(run.expected(ALL, last + 2))).isEqualTo(contents(run.expected(ALL, last)));
