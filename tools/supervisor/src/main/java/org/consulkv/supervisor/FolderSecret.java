@@ -4,6 +4,7 @@ import java.time.Duration;
 import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.Output;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -26,6 +27,8 @@ final class FolderSecret {
   /// Has a random secret until a server answers, so that a start during an outage reveals nothing.
   private volatile VersionNames names;
 
+  private volatile boolean hasAnswer;
+
   FolderSecret(Transport client, String prefix, Output output) {
     this.output = output;
     this.client = client.withTimeout(TIMEOUT);
@@ -39,7 +42,10 @@ final class FolderSecret {
 
   /// Asks for the secret, and returns the keys with the digest that their retry names.
   ///
-  /// @throws ClientError if the request fails
+  /// A blocked route must not keep a program from its keys. The last answer then stays, and without
+  /// one, digests are published.
+  ///
+  /// @throws ClientError if the request fails otherwise
   FolderWatch.Keys applyTo(FolderWatch.Keys keys) {
     try (Response response = client.put("/v1/kv-secret/" + PercentEncoding.key(prefix)).send()) {
       response.expect(200, 404); // Consul lacks the route
@@ -47,8 +53,27 @@ final class FolderSecret {
           response.status() == 200
               ? new VersionNames(response.text().strip().replace("\"", ""))
               : VersionNames.PLAIN;
+      hasAnswer = true;
+    } catch (ClientError e) {
+      if (!isBlocked(e)) {
+        throw e;
+      } else if (!hasAnswer) {
+        hasAnswer = true;
+        names = VersionNames.PLAIN;
+        output.error(
+            "Warning: readers of the service can test guessed values against the published version."
+                + " Allow PUT /v1/kv-secret/ in the agent or proxy: "
+                + e.text());
+      }
     }
     return keys.withRetry(new Revision(names.digest(keys.retry().version()), keys.retry().index()));
+  }
+
+  /// An error without a declared kind comes from a proxy, because Consul answers 404.
+  private static boolean isBlocked(ClientError error) {
+    return error.declaredKind().isEmpty()
+        ? error.status() == 401 || error.status() == 403 || error.status() == 405
+        : error.kind() == FailureKind.BLOCKED;
   }
 
   /// Returns the next keys of the watch, as [#applyTo] does. It waits out all errors, and then
