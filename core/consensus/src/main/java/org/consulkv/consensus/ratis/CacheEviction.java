@@ -13,10 +13,16 @@ final class CacheEviction {
 
   /// Call it before the log closes, and without its lock. Blocks, and may be repeated.
   static void stop(RaftLog log) {
+    // An interrupt is one cause of a failed write, and would end the wait at once.
+    boolean interrupted = Thread.interrupted();
     try {
       ((AwaitToRun) OpenSegment.field(log, "cacheEviction").get(log)).close();
     } catch (ReflectiveOperationException e) {
       throw new Invariant.Broken("cannot access the eviction thread of the log: " + e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }
