@@ -88,6 +88,7 @@ nav:
           - Agent runtime: reference/operations.md
           - Agent cache: reference/outage.md
           - Supervised programs: reference/processes.md
+          - Configuration rollouts: reference/rollouts.md
           - Security reference: reference/security.md
       - APIs:
           - HTTP API (OpenAPI): reference/openapi.md

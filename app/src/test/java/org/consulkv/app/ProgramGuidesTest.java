@@ -21,6 +21,11 @@ class ProgramGuidesTest {
   }
 
   @Test
+  void aLockPassesToTheNextCandidateAndFencesTheFormer(@TempDir Path folder) throws Exception {
+    ShellExamples.verify(ShellExamples.page("guides", "locks.md"), "", folder);
+  }
+
+  @Test
   void nginxFollowsThePassingKeys(@TempDir Path folder) throws Exception {
     String guide = ShellExamples.page("guides", "key-health.md");
     ShellExamples.verify(

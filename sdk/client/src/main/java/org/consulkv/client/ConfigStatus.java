@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The configuration that an instance runs, and one that it has refused. With
 /// [Registration.Options#withConfigStatus], `consul catalog service` and the web interface show it,
 /// and `consul kv put -guard` withdraws a refused change. Any token that may read the service sees
-/// it, so keep secrets out of it. `docs/guides/safe-changes.md` has the published form.
+/// it, so keep secrets out of it. `docs/reference/rollouts.md` has the published form.
 ///
 /// @param prefixes those of the keys that the instance reads; the first names them in messages
 /// @param version a short name for the state of the keys

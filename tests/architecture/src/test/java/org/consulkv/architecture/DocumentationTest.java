@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 class DocumentationTest {
   /// Pages of the internals that are beside the code that they describe.
   private static final List<String> PAGES_BESIDE_CODE =
-      List.of("core/consensus/ratis-defects.md", "tests/conformance/ledger.md");
+      List.of(
+          "core/consensus/ratis-defects.md",
+          "tests/benchmarks/README.md",
+          "tests/conformance/ledger.md");
 
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");

@@ -73,8 +73,8 @@ At most 500 services have series, with six each. Services that are `down` come f
 and no passing or warning one. Then come the `failing` ones, with a critical instance or a flapping check, and then
 the rest; each group by name. Names beyond 256 characters lose their middle. The other gauges count all services.
 
-[Outages](health-checks.md#outages) are not in the catalog, and have gauges of their own. Up to 500 further
-services have `health.service.outage`; the rest count as omitted and `down`.
+Services and keys that were [removed while failing](health-checks.md#removed-while-failing) have gauges of their own.
+Up to 500 further services have `health.service.outage`; the rest count as omitted and `down`.
 
 Reading visits the failing checks and the health-checked keys, and of the passing instances only those of
 services that have changed. The result is reused until health changes.\

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the JSON that an instance publishes in the notes of a check (docs/guides/safe-changes.md).
+/// Reads the JSON that an instance publishes in the notes of a check (docs/reference/rollouts.md).
 ///
 /// What it accepts decides the replicated state, so it uses no library, whose next release could
 /// accept other text. A change needs a new state version.

@@ -18,7 +18,7 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 
 /// Kills three servers that share one core, and starts them again while their clients reconnect.
 ///
-/// `docs/internals/benchmarks.md` describes the rows and the system properties.
+/// `tests/benchmarks/README.md` describes the rows and the system properties.
 enum ColdStart implements Scenario {
   /// Measures the time until the first write, with and without watchers.
   WATCHERS,

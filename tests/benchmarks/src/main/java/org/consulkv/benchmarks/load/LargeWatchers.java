@@ -21,7 +21,7 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 /// Measures what 300 blocking queries on a large result that keeps changing cost other clients, and
 /// how far behind they are. The servers share one core.
 ///
-/// `docs/internals/benchmarks.md` describes the rows and the system properties.
+/// `tests/benchmarks/README.md` describes the rows and the system properties.
 enum LargeWatchers implements Scenario {
   SERVICE("/v1/health/service/large?passing") {
     @Override

@@ -17,7 +17,7 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 /// A small cluster at rest, and with one request at a time. The compared clusters start together
 /// and are idle together; their requests alternate.
 ///
-/// `docs/internals/benchmarks.md` describes the parts and the system properties.
+/// `tests/benchmarks/README.md` describes the parts and the system properties.
 record LightLoad(Launcher launcher) implements Scenario {
   private static final String PARTS =
       System.getProperty("parts", "first,rest,steady,rare,code,later");

@@ -19,7 +19,7 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 /// Searches the smallest memory limits with which the servers and the client agent of a
 /// [SmallCluster] survive a burst, an election and a restart.
 ///
-/// `docs/internals/benchmarks.md` describes the trial and the system properties.
+/// `tests/benchmarks/README.md` describes the trial and the system properties.
 final class MemoryLimits implements Scenario {
   private static final int STEP_MIB = 16;
 

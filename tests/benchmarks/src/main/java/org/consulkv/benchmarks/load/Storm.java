@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Overloads three servers with callers that time out and retry, and then lowers the load to half
 /// of the capacity. Meanwhile bystanders hold locks and send heartbeats.
 ///
-/// `docs/internals/benchmarks.md` describes the rows and the system properties.
+/// `tests/benchmarks/README.md` describes the rows and the system properties.
 record Storm(Load load, Variant variant) implements Scenario {
   private static final int LOCKS = 30;
   private static final int INSTANCES = 30;

@@ -15,7 +15,7 @@ import org.consulkv.benchmarks.load.Workload.Setting;
 /// Times every command, and the main routes and DNS names, at one server with small and then with
 /// large data. The executables alternate after each run. The rows are in `survey.txt`.
 ///
-/// `docs/internals/benchmarks.md` describes that file and the system properties.
+/// `tests/benchmarks/README.md` describes that file and the system properties.
 final class Survey implements Scenario {
   static final String NAME = "survey";
 

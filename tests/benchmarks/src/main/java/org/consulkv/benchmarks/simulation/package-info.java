@@ -1,4 +1,4 @@
-/// A fleet of agents in virtual time. docs/internals/benchmarks.md says which parts are real.
+/// A fleet of agents in virtual time. tests/benchmarks/README.md says which parts are real.
 @NullMarked
 package org.consulkv.benchmarks.simulation;
 

@@ -12,7 +12,7 @@ import org.consulkv.state.agentless.AgentlessNode;
 /// Reports the versions of their configuration that instances have refused. It leaves out the
 /// reasons, which may quote values.
 final class RefusalFindings {
-  /// Lists the checks that may publish a refusal (docs/guides/safe-changes.md).
+  /// Lists the checks that may publish a refusal (docs/reference/rollouts.md).
   static final String PATH =
       "/v1/health/state/passing?filter=" + URLEncoder.encode("Notes contains `\"Refused\"`", UTF_8);
 

@@ -1,5 +1,5 @@
 // What an instance publishes about its configuration: JSON in the notes of an extra check, as
-// docs/guides/safe-changes.md describes it. Any token that may register an instance can choose that text.
+// docs/reference/rollouts.md describes it. Any token that may register an instance can choose that text.
 
 /**
  * @typedef {object} Publication
