@@ -1,5 +1,6 @@
 package org.consulkv.base.text;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Keeps the secrets in URLs out of messages. The user name, password and query of any URL may be
@@ -19,6 +20,9 @@ public final class SecretUrls {
   /// Shorter values of a query may be names, which a text can contain for other reasons.
   private static final int MIN_KEY_CHARS = 16;
 
+  /// Bounds the work for an output, which is searched once for each parameter.
+  private static final int MAX_QUERY_CHARS = 2048;
+
   private SecretUrls() {}
 
   /// Whether it has the scheme `http` or `https`, a host, and a numeric port if any.
@@ -34,6 +38,20 @@ public final class SecretUrls {
   /// Removes the user name, password and query of each URL in a text.
   public static String withoutCredentialsIn(String text) {
     return QUERY_IN_TEXT.matcher(USER_IN_TEXT.matcher(text).replaceAll("://")).replaceAll("?...");
+  }
+
+  /// Removes the secrets of the URLs in a check's output, also where a response quotes the query of
+  /// the first one. Returns the same object if there are none.
+  public static String withoutSecretsIn(String output) {
+    if ((output.indexOf('?') < 0 && output.indexOf('@') < 0) || !output.contains("://")) {
+      return output;
+    }
+    Matcher query = QUERY_IN_TEXT.matcher(output);
+    String shown = withoutCredentialsIn(output);
+    if (query.find() && query.end() - query.start() <= MAX_QUERY_CHARS) {
+      shown = withoutParametersOf(query.group(), shown);
+    }
+    return shown.equals(output) ? output : shown;
   }
 
   /// Removes the longer values of a URL's query where a text, such as an error page, quotes them as

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,41 @@ public record Check(
           "", "", false, null, "", "", "", 0, 0, nanos, "", false, false, "", false, 0, List.of(),
           "", "", "", false, "", "", "", 0, "");
     }
+
+    private Definition withoutSecrets() {
+      if (http.isEmpty() && header == null && body.isEmpty() && scriptArgs.size() <= 1) {
+        return this;
+      }
+      var shown =
+          new Definition(
+              SecretUrls.withoutCredentials(http),
+              tlsServerName,
+              tlsSkipVerify,
+              null,
+              method,
+              "",
+              tcp,
+              intervalNanos,
+              timeoutNanos,
+              deregisterAfterNanos,
+              udp,
+              tcpUseTls,
+              disableRedirects,
+              h2ping,
+              h2pingUseTls,
+              outputMaxSize,
+              scriptArgs.stream().limit(1).toList(),
+              dockerContainerId,
+              shell,
+              grpc,
+              grpcUseTls,
+              osService,
+              aliasNode,
+              aliasService,
+              ttlNanos,
+              sessionName);
+      return shown.equals(this) ? this : shown;
+    }
   }
 
   public Check {
@@ -153,6 +189,34 @@ public record Check(
   public Check withResult(String newStatus, String newOutput) {
     return copy(
         node, id, newStatus, newOutput, serviceName, serviceTags, type, createIndex, modifyIndex);
+  }
+
+  /// Omits what may be a password: the credentials and query of URLs, the headers and body of the
+  /// request, and the arguments of a script. Returns this object if it has none of them.
+  @SuppressWarnings("ReferenceEquality") // both parts are the same objects if nothing was removed
+  public Check withoutSecrets() {
+    Definition shown = definition.withoutSecrets();
+    String text = SecretUrls.withoutSecretsIn(output);
+    if (shown == definition && text == output) {
+      return this;
+    }
+    return new Check(
+        node,
+        id,
+        name,
+        status,
+        notes,
+        SecretUrls.withoutParametersOf(definition.http(), text),
+        serviceId,
+        serviceName,
+        serviceTags,
+        type,
+        interval,
+        timeout,
+        exposedPort,
+        shown,
+        createIndex,
+        modifyIndex);
   }
 
   private Check copy(

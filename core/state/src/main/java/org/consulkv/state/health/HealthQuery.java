@@ -146,6 +146,7 @@ public final class HealthQuery {
   private CheckReport catalogCheck(CheckState state) {
     var id = new NodeScopedId(state.node(), state.id());
     return view.first(CatalogTables.CHECK_ID, id, watches)
+        .map(Check::withoutSecrets)
         .map(check ->
             new CheckReport(
                 state, check.serviceName(), check.type(), "", Bytes.EMPTY, check.output()))

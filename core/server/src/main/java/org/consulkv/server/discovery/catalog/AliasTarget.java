@@ -80,7 +80,7 @@ public record AliasTarget(String node, String serviceId) implements Read<Optiona
             state
                 .all(CatalogTables.CHECK_NODE_SERVICE, new NodeScopedId(node, id), watches)
                 .stream())
-        .map(check -> withStart(state, check, watches))
+        .map(check -> withStart(state, check, watches).withoutSecrets())
         .max(
             Comparator.comparingInt(AliasTarget::severity)
                 .thenComparing(check -> !StartingOutput.matches(check.output())))

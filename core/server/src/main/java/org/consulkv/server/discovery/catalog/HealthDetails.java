@@ -77,7 +77,7 @@ public final class HealthDetails {
 
     @Override
     public ResultFilter<List<DetailedCheck>> filter() {
-      return ReadableResults.DETAILED_CHECKS;
+      return CheckSecrets.guarding(ReadableResults.DETAILED_CHECKS);
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class HealthDetails {
 
     @Override
     public ResultFilter<List<DetailedHealth>> filter() {
-      return ReadableResults.DETAILED_HEALTH;
+      return plain.target().guarding(ReadableResults.DETAILED_HEALTH, plain.service());
     }
 
     @Override

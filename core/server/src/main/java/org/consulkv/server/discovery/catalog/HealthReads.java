@@ -67,13 +67,13 @@ public final class HealthReads {
           Math.max(found.index(), nodes),
           options.of(
               snapshot,
-              found.value(),
+              CheckSecrets.checks(context.authorizer(), found.value()),
               check -> CatalogQueries.nodeOf(snapshot, check).orElse(null)));
     }
 
     @Override
     public ResultFilter<List<Check>> filter() {
-      return ReadableResults.CHECKS;
+      return CheckSecrets.guarding(ReadableResults.CHECKS);
     }
 
     @Override
@@ -106,6 +106,13 @@ public final class HealthReads {
       };
     }
 
+    /// Proxies and gateways are other services than the one that was asked for.
+    <T> ResultFilter<T> guarding(ResultFilter<T> filter, String service) {
+      return this == DIRECT
+          ? CheckSecrets.guarding(filter, service)
+          : CheckSecrets.guarding(filter);
+    }
+
     /// Without it, a missing permission would look to a proxy like a service without instances.
     Permission permission(String service) {
       return this == DIRECT
@@ -131,7 +138,8 @@ public final class HealthReads {
     @Override
     public Indexed<List<Health>> evaluate(ReadContext context) {
       Indexed<List<Health>> found = target.find(context, service);
-      InstanceSet all = InstanceSet.of(context.thresholds(), service, found.value());
+      List<Health> shown = CheckSecrets.instances(context.authorizer(), found.value());
+      InstanceSet all = InstanceSet.of(context.thresholds(), service, shown);
       if (all.belowThreshold()
           && health != HealthFilter.ANY
           && context.authorizer().allows(Resource.SERVICE, Access.READ, service)) {
@@ -186,7 +194,7 @@ public final class HealthReads {
 
     @Override
     public ResultFilter<List<Health>> filter() {
-      return ReadableResults.HEALTH;
+      return target.guarding(ReadableResults.HEALTH, service);
     }
 
     @Override

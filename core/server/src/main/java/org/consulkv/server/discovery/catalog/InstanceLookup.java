@@ -41,13 +41,13 @@ public record InstanceLookup(String service, HealthReads.Target target, String n
 
   @Override
   public ResultFilter<InstanceSet> filter() {
-    return ResultFilter.whileReading(ReadableResults.HEALTH.passesAll());
+    return target.guarding(ReadableResults.whileReading(), service);
   }
 
   @Override
   public Indexed<InstanceSet> evaluate(ReadContext context) {
     Indexed<List<Health>> found = target.find(context, service);
-    List<Health> all = found.value();
+    List<Health> all = CheckSecrets.instances(context.authorizer(), found.value());
     List<Health> readable =
         ResultFilter.readable(context.authorizer(), all, CatalogPermissions::mayRead);
     if (readable.size() < all.size()) {

@@ -10,6 +10,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -37,7 +38,7 @@ public record MeshSubject(String name) implements RowSubject<Health> {
     GatewayQueries.meshHealth(context.snapshot(), WatchSet.NONE, name)
         .value()
         .forEach(instance -> sorted.put(id(instance), instance));
-    return List.copyOf(sorted.values());
+    return CheckSecrets.instances(context.authorizer(), List.copyOf(sorted.values()));
   }
 
   @Override
@@ -53,6 +54,11 @@ public record MeshSubject(String name) implements RowSubject<Health> {
   @Override
   public boolean mayReadAll(Authorizer caller) {
     return ReadableResults.HEALTH.passesAll().test(caller);
+  }
+
+  @Override
+  public <T> ResultFilter<T> filter() {
+    return CheckSecrets.guarding(ResultFilter.whileReading(this::mayReadAll));
   }
 
   @Override

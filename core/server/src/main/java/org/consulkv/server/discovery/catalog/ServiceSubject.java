@@ -9,6 +9,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Index;
@@ -40,7 +41,9 @@ public record ServiceSubject(String name) implements RowSubject<Health>, Instanc
 
   @Override
   public List<Health> rows(ReadContext context) {
-    return CatalogQueries.health(context.snapshot(), WatchSet.NONE, name).value();
+    return CheckSecrets.instances(
+        context.authorizer(),
+        CatalogQueries.health(context.snapshot(), WatchSet.NONE, name).value());
   }
 
   @Override
@@ -71,6 +74,11 @@ public record ServiceSubject(String name) implements RowSubject<Health>, Instanc
   public boolean mayReadAll(Authorizer caller) {
     return caller.allows(Resource.NODE, Access.READ)
         && caller.allows(Resource.SERVICE, Access.READ, name);
+  }
+
+  @Override
+  public <T> ResultFilter<T> filter() {
+    return CheckSecrets.guarding(ResultFilter.whileReading(this::mayReadAll), name);
   }
 
   @Override

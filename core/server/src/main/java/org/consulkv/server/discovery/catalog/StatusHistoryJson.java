@@ -3,9 +3,11 @@ package org.consulkv.server.discovery.catalog;
 import static org.consulkv.server.format.json.FieldOption.NO_FILTER;
 import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.format.json.JsonTypes.FLAG;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import java.time.Instant;
+import org.consulkv.base.text.SecretUrls;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.catalog.StatusHistory.StatusChange;
@@ -17,7 +19,7 @@ public final class StatusHistoryJson {
       JsonMapping.of(StatusChange.class)
           .computed("Time", TIME, change -> time(change.timeMillis()), OMIT_NULL, NO_FILTER)
           .field("Status")
-          .field("Output");
+          .computed("Output", TEXT, change -> SecretUrls.withoutSecretsIn(change.output()));
 
   /// Fields to include in the object of a check.
   public static final JsonMapping<StatusHistory> HISTORY =

@@ -48,7 +48,7 @@ public final class SyncReads {
 
     @Override
     public ResultFilter<CatalogView> filter() {
-      return READABLE;
+      return CheckSecrets.guarding(READABLE);
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class SyncReads {
           new CatalogView(
               found.value().map(NodeServices::node),
               found.value().map(NodeServices::services).orElse(List.of()),
-              checks.value()));
+              CheckSecrets.checks(context.authorizer(), checks.value())));
     }
   }
 

@@ -10,6 +10,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.agentless.AgentlessOperations;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.CatalogRead;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.server.discovery.catalog.HealthDetails.DetailedHealth;
 import org.consulkv.server.discovery.catalog.ReadableResults;
 import org.consulkv.server.engine.error.ApiException;
@@ -126,7 +127,12 @@ public record AgentlessPage(String search, boolean onlyUnchecked, long offset)
             .map(instance -> new Health(node.get(), instance, checksOf(state, instance)))
             .toList();
     long total = (long) critical.size() + troubled.size() + passing.size();
-    return new Rows(true, DetailedHealth.of(state, page), total, instances, isCritical.size());
+    return new Rows(
+        true,
+        DetailedHealth.of(state, CheckSecrets.instances(CheckSecrets.READER, page)),
+        total,
+        instances,
+        isCritical.size());
   }
 
   private boolean matches(Snapshot state, Service instance) {

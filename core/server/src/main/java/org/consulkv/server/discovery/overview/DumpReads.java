@@ -26,7 +26,6 @@ import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogTables;
@@ -68,7 +67,7 @@ public final class DumpReads {
       instances(state).filter(this::hasKind).forEach(service -> names.add(service.name()));
       List<Health> instances =
           names.stream()
-              .flatMap(name -> CatalogQueries.health(state, WatchSet.NONE, name).value().stream())
+              .flatMap(name -> ServiceSummary.instancesOf(state, name).stream())
               .filter(it -> hasKind(it.service()) && CatalogPermissions.mayRead(caller, it))
               .toList();
       List<GatewayService> links =
@@ -144,8 +143,7 @@ public final class DumpReads {
       List<GatewayInstance> found = new ArrayList<>();
       for (GatewayService link : links(context, name).toList()) {
         int before = found.size();
-        for (Health it :
-            CatalogQueries.health(context.snapshot(), WatchSet.NONE, link.service()).value()) {
+        for (Health it : ServiceSummary.instancesOf(context.snapshot(), link.service())) {
           if (CatalogPermissions.mayRead(context.authorizer(), it)) {
             found.add(new GatewayInstance(link, it.node(), it.service(), it.checks()));
           }

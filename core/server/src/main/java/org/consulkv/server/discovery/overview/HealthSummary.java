@@ -348,7 +348,7 @@ public final class HealthSummary {
       node.failures
           .computeIfAbsent(FoldedName.fold(check.serviceId()), _ -> new ArrayList<>())
           .add(failing.size());
-      failing.add(new Failure(check, sinceMillis));
+      failing.add(new Failure(check.withoutSecrets(), sinceMillis));
     }
   }
 

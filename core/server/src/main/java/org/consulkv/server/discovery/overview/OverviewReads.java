@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.server.discovery.catalog.CatalogRead;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.server.discovery.catalog.ReadableResults;
 import org.consulkv.server.engine.operation.ConfigRead;
 import org.consulkv.server.engine.operation.Context;
@@ -38,7 +39,7 @@ public final class OverviewReads {
     public Indexed<List<NodeSummary>> evaluate(ReadContext context) {
       List<NodeSummary> all = new ArrayList<>();
       for (Node node : CatalogQueries.nodes(context.snapshot(), WatchSet.NONE).value()) {
-        summary(context.snapshot(), node.name()).ifPresent(all::add);
+        summary(context, node.name()).ifPresent(all::add);
       }
       List<NodeSummary> readable =
           context.isRestricted()
@@ -52,7 +53,7 @@ public final class OverviewReads {
 
     @Override
     public ResultFilter<List<NodeSummary>> filter() {
-      return ReadableResults.whileReading();
+      return CheckSecrets.guarding(ReadableResults.whileReading());
     }
   }
 
@@ -60,12 +61,12 @@ public final class OverviewReads {
   public record OneNode(String name) implements CatalogRead<List<NodeSummary>> {
     @Override
     public Indexed<List<NodeSummary>> evaluate(ReadContext context) {
-      return new Indexed<>(index(context), summary(context.snapshot(), name).stream().toList());
+      return new Indexed<>(index(context), summary(context, name).stream().toList());
     }
 
     @Override
     public ResultFilter<List<NodeSummary>> filter() {
-      return NodeSummary.READABLE;
+      return CheckSecrets.guarding(NodeSummary.READABLE);
     }
   }
 
@@ -77,8 +78,7 @@ public final class OverviewReads {
       Snapshot snapshot = context.snapshot();
       List<ServiceSummary> summaries = new ArrayList<>();
       for (String name : context.store().digests().tags(snapshot, WatchSet.NONE).value().keySet()) {
-        List<Health> selected =
-            selection.of(CatalogQueries.health(snapshot, WatchSet.NONE, name).value());
+        List<Health> selected = selection.of(ServiceSummary.instancesOf(snapshot, name));
         if (!selected.isEmpty()) {
           List<Instance> proxies = ServiceSummary.proxiesOf(snapshot, name);
           summaries.add(new ServiceSummary(name, datacenter, selected, proxies));
@@ -167,10 +167,13 @@ public final class OverviewReads {
         found.value().orElse(List.of()).stream().map(GatewayService::service).distinct().toList());
   }
 
-  private static Optional<NodeSummary> summary(Snapshot snapshot, String name) {
+  private static Optional<NodeSummary> summary(ReadContext context, String name) {
+    Snapshot snapshot = context.snapshot();
     Optional<NodeServices> found =
         CatalogQueries.nodeByNameOrId(snapshot, WatchSet.NONE, name).value();
-    List<Check> checks = CatalogQueries.nodeChecks(snapshot, WatchSet.NONE, name).value();
+    List<Check> checks =
+        CheckSecrets.checks(
+            context.authorizer(), CatalogQueries.nodeChecks(snapshot, WatchSet.NONE, name).value());
     return found.map(node -> new NodeSummary(node.node(), node.services(), checks));
   }
 

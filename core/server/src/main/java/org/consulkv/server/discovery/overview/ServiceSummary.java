@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -66,10 +67,12 @@ public record ServiceSummary(
 
   public static ServiceSummary of(Snapshot snapshot, String name, String datacenter) {
     return new ServiceSummary(
-        name,
-        datacenter,
-        CatalogQueries.health(snapshot, WatchSet.NONE, name).value(),
-        proxiesOf(snapshot, name));
+        name, datacenter, instancesOf(snapshot, name), proxiesOf(snapshot, name));
+  }
+
+  static List<Health> instancesOf(Snapshot snapshot, String name) {
+    return CheckSecrets.instances(
+        CheckSecrets.READER, CatalogQueries.health(snapshot, WatchSet.NONE, name).value());
   }
 
   static List<Instance> proxiesOf(Snapshot snapshot, String name) {

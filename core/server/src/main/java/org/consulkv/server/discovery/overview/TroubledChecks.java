@@ -43,7 +43,7 @@ public record TroubledChecks(List<DetailedCheck> checks, long omitted) {
         } else if (check.status().equals(Check.PASSING)) {
           omitted++;
         } else {
-          troubled.add(new DetailedCheck(check, CheckHistory.of(state, check)));
+          troubled.add(new DetailedCheck(check.withoutSecrets(), CheckHistory.of(state, check)));
         }
       }
       return state.indexed(
@@ -68,7 +68,8 @@ public record TroubledChecks(List<DetailedCheck> checks, long omitted) {
                     CatalogTables.CHECK_ID, new NodeScopedId(row.node(), row.id()), WatchSet.NONE)
                 .filter(check -> check.status().equals(Check.PASSING))
                 .filter(check -> CatalogPermissions.mayRead(caller, check))
-                .ifPresent(check -> flapping.add(new DetailedCheck(check, row.history())));
+                .ifPresent(check ->
+                    flapping.add(new DetailedCheck(check.withoutSecrets(), row.history())));
           }
         });
     return flapping;

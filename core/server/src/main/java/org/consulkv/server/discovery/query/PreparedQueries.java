@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
@@ -217,7 +218,9 @@ public final class PreparedQueries {
             .admittedBy((one, below) -> InstanceMatcher.isHealthy(query.service(), one, below));
     List<Health> wanted = new ArrayList<>(usable.instances());
     shuffle(wanted);
-    List<Health> nodes = sorted(snapshot, wanted, query, options);
+    // The query's own token lends its permission to read, but not the secrets of checks.
+    Authorizer viewer = query.token().isEmpty() ? caller : CheckSecrets.READER;
+    List<Health> nodes = CheckSecrets.instances(viewer, sorted(snapshot, wanted, query, options));
     int limit = options.limit();
     return new QueryResult(
         query,

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.query;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.base.text.Redaction;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
@@ -49,7 +50,10 @@ public record QueryResult(
     var shown =
         new PreparedQuery(
             new QueryId(new UUID(0, 0)), "", "", "", service, query.dnsTtl(), Template.NONE, 0, 0);
-    return new QueryResult(shown, nodes, datacenter, failovers, belowThreshold);
+    // Another datacenter has answered for the query's token.
+    List<Health> visible =
+        query.token().isEmpty() ? nodes : CheckSecrets.instances(CheckSecrets.READER, nodes);
+    return new QueryResult(shown, visible, datacenter, failovers, belowThreshold);
   }
 
   /// The same result with those of these instances that meet the query's conditions on checks.

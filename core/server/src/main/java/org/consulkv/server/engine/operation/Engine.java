@@ -16,6 +16,7 @@ import org.consulkv.server.engine.log.WriteAttempts;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.PastAccess;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Snapshot;
@@ -113,9 +114,10 @@ public final class Engine {
   public <T, R> BlockingQuery<R> query(
       Caller caller, Read<T> read, ResultEncoder<T, R> encoder, long reservedIndex) {
     Authorizer rules = caller.authorizer();
+    ResultFilter<T> filter = read.filter();
     return new FilteredQuery<>(
         read,
-        read.filter().passesAll().test(rules) ? null : rules,
+        filter.passesAll().test(rules) ? null : filter.representative().apply(rules),
         read.readsPast() ? PastAccess.of(caller) : null,
         encoder,
         reservedIndex,

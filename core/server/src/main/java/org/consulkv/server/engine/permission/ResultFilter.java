@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.consulkv.server.engine.error.ApiException;
 
 /// Removes from a result what the caller may not read.
@@ -13,9 +14,18 @@ import org.consulkv.server.engine.error.ApiException;
 /// @param passesAll whether a caller gets everything, so that nothing need be looked at
 /// @param keep gives the same object if nothing has to be removed; may refuse the whole result with
 ///   an [ApiException]
-public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Authorizer, T, T> keep) {
+/// @param representative replaces the permissions of a caller that does not get everything by
+///   others with the same result, so that more callers share an evaluation
+public record ResultFilter<T>(
+    Predicate<Authorizer> passesAll,
+    BiFunction<Authorizer, T, T> keep,
+    UnaryOperator<Authorizer> representative) {
   private static final ResultFilter<Object> NONE =
       new ResultFilter<>(_ -> true, (_, value) -> value);
+
+  public ResultFilter(Predicate<Authorizer> passesAll, BiFunction<Authorizer, T, T> keep) {
+    this(passesAll, keep, UnaryOperator.identity());
+  }
 
   /// For results that the operation's permission covers.
   @SuppressWarnings("unchecked") // it returns its argument

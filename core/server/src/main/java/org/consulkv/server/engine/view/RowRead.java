@@ -26,6 +26,6 @@ public interface RowRead<E, T> extends ViewRead<E, T> {
 
   @Override
   default ResultFilter<T> filter() {
-    return ResultFilter.whileReading(rows()::mayReadAll);
+    return rows().filter();
   }
 }

@@ -6,6 +6,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -60,6 +61,11 @@ public non-sealed interface RowSubject<E> extends Subject<E> {
   boolean mayReadAll(Authorizer caller);
 
   boolean mayRead(Authorizer caller, E row);
+
+  /// The filter of every read of these rows.
+  default <T> ResultFilter<T> filter() {
+    return ResultFilter.whileReading(this::mayReadAll);
+  }
 
   /// The health threshold that [#isBelowThreshold] applies, or a hash of several; 0 for none.
   default int thresholdPercent(HealthThresholds thresholds) {

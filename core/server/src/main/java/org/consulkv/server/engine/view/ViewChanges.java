@@ -48,7 +48,7 @@ public record ViewChanges<E>(RowSubject<E> subject, Position base, long digest, 
 
   @Override
   public ResultFilter<Result> filter() {
-    return ResultFilter.whileReading(subject::mayReadAll);
+    return subject.filter();
   }
 
   /// A view that stays empty is current, although its index grows with unrelated writes.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
+import org.consulkv.server.discovery.catalog.CheckSecrets;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -165,6 +166,9 @@ final class TxnPermissions {
   }
 
   private static Result restricted(Authorizer caller, Result result) {
+    if (result instanceof TxnOutcome.CheckResult(var check)) {
+      return new TxnOutcome.CheckResult(CheckSecrets.shown(caller, check));
+    }
     return result instanceof TxnOutcome.KvResult(var entry, var details, var health)
             && health != null
         ? new TxnOutcome.KvResult(
