@@ -58,11 +58,11 @@ public final class KvExport extends ClientCommand {
         """
         Each entry has the key, its flags, its value in Base64, and its TTL and checks
         if it has any. Without PREFIX, the command exports all keys. It fails if the
-        token may not read one of them, or its checks.
+        token may not read one of them, or its checks. It omits the keys of sessions
+        with Behavior=delete, which an import would make permanent.
 
         With -snapshot, it reads a backup in either format. That needs no token, and
-        memory only for the keys with the prefix. It omits the keys of sessions with
-        Behavior=delete, which an import would make permanent.
+        memory only for the keys with the prefix.
         """,
         "consul kv export app/ > app.json",
         "consul kv export -snapshot=backup.snap app/ | consul kv import -");
@@ -92,9 +92,11 @@ public final class KvExport extends ClientCommand {
                   ? List.of()
                   : List.of("Pass a token with -token or CONSUL_HTTP_TOKEN."));
         }
+        var ephemeral = new EphemeralKeys(client, terminal);
         Stream<KvPair> pairs =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
-                .map(pair -> Objects.requireNonNull(pair));
+                .map(pair -> Objects.requireNonNull(pair))
+                .filter(pair -> !ephemeral.includes(pair));
         print(pairs, bindings::of, progress, terminal);
       }
     }

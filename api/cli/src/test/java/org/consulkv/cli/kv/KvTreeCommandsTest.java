@@ -39,6 +39,27 @@ class KvTreeCommandsTest {
   }
 
   @Test
+  void anExportOmitsTheKeysThatEndWithTheirSession() {
+    agent
+        .on(
+            "GET /v1/kv/a/?details=&recurse=",
+            200,
+            """
+            [{"Key":"a/hidden","Session":"s3"},{"Key":"a/leader","Session":"s1"},
+             {"Key":"a/plain"},{"Key":"a/worker","Session":"s2"}]
+            """)
+        .on(
+            "GET /v1/session/list",
+            200,
+            """
+            [{"ID":"s1","Behavior":"release"},{"ID":"s2","Behavior":"delete"}]
+            """);
+    assertThat(shell.run("kv", "export", "a/")).isZero();
+    assertThat(shell.out()).contains("a/hidden", "a/leader", "a/plain").doesNotContain("a/worker");
+    assertThat(shell.err()).contains("session:read");
+  }
+
+  @Test
   void listsKeysUpToTheSeparator() {
     agent
         .on("GET /v1/kv/a?keys=&separator=%2F", 200, "[\"a/\"]")

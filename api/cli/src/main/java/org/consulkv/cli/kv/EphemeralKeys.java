@@ -1,0 +1,48 @@
+package org.consulkv.cli.kv;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.folder.KvPair;
+import org.consulkv.protocol.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the keys of an export that end with their session, which an import would make permanent.
+/// It lists the sessions at the first locked key, so that other exports need no request.
+///
+/// Threading: confined to one thread.
+final class EphemeralKeys {
+  private final Client client;
+  private final Terminal terminal;
+  private @Nullable Map<String, String> behaviors;
+
+  EphemeralKeys(Client client, Terminal terminal) {
+    this.client = client;
+    this.terminal = terminal;
+  }
+
+  /// False if the session is unknown, because an export must not lose an ordinary key.
+  boolean includes(KvPair pair) {
+    if (pair.session().isEmpty()) {
+      return false;
+    }
+    String behavior = behaviors().get(pair.session());
+    if (behavior == null) {
+      terminal.hint(
+          "The export has locked keys whose sessions have ended, or need session:read. An import"
+              + " makes them permanent, even if their sessions have Behavior=delete.");
+    }
+    return "delete".equals(behavior);
+  }
+
+  private Map<String, String> behaviors() {
+    if (behaviors == null) {
+      behaviors = new HashMap<>();
+      for (JsonObject session : client.get("/v1/session/list").sendOk().objects()) {
+        behaviors.put(session.text("ID"), session.text("Behavior"));
+      }
+    }
+    return behaviors;
+  }
+}
