@@ -93,7 +93,7 @@ export function clusterTests() {
     await press(page.locator(".heading"), "Delete");
     await submit(page, "Delete", { "to confirm": "unsaved/" });
     await see(page, "no room in safety-snapshots");
-    await field(page, "Proceed without a way back").check();
+    await field(page, "Proceed without a safety snapshot").check();
     await submit(page, "Delete");
     await see(page, "Server s1 could not save it: no room");
     assert.equal(await agent.value("unsaved/a"), null);

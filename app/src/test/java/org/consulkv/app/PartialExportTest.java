@@ -18,7 +18,7 @@ class PartialExportTest {
       key_prefix "shop/secret/" { policy = "deny" }
       """;
 
-  /// An agent tells only callers with a token that it has hidden keys.
+  /// An agent reports hidden keys only to callers with a token.
   @ParameterizedTest
   @ValueSource(strings = {"-token=anonymous", "-token="})
   void failsUnlessTheCallerAsksForAPart(String token) throws IOException {

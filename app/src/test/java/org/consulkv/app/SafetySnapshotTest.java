@@ -71,7 +71,7 @@ class SafetySnapshotTest {
     }
   }
 
-  private static String wayBack(String output) {
+  private static String savedFile(String output) {
     Matcher command =
         Pattern.compile("(?s)run on s1,.*  consul snapshot restore (\\S+)\n").matcher(output);
     assertThat(command.find()).as(output).isTrue();
@@ -87,7 +87,7 @@ class SafetySnapshotTest {
     assertThat(files()).isEmpty();
 
     put("precious");
-    String beforeDelete = wayBack(client.consul("kv", "delete", ROOT, "-recurse", ""));
+    String beforeDelete = savedFile(client.consul("kv", "delete", ROOT, "-recurse", ""));
     assertThat(value()).startsWith("404");
     assertThat(Files.getPosixFilePermissions(Path.of(beforeDelete)))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -96,7 +96,7 @@ class SafetySnapshotTest {
     assertThat(value()).isEqualTo("200 precious");
 
     put("newer");
-    String beforeRestore = wayBack(client.consul("snapshot", "restore", ROOT, empty));
+    String beforeRestore = savedFile(client.consul("snapshot", "restore", ROOT, empty));
     client.consul("snapshot", "restore", ROOT, beforeRestore);
     assertThat(value()).isEqualTo("200 newer");
 

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Threading: one thread for each connection. The requests may be read after the command has ended.
 public final class FakeAgent implements AutoCloseable {
-  /// Tells our agents from Consul's. It is answered as by ours, and not recorded.
+  /// Distinguishes our agents from Consul's. It is answered as by ours, and not recorded.
   public static final String PROBE = "GET /v1/kv-renew/probe";
 
   private static final String ANY = "*";

@@ -41,7 +41,7 @@ final class FirstWrites {
     }
 
     /// Leaves the place unless the request is complete after the loop has polled its sockets again.
-    /// So a client that sends no body delays nobody.
+    /// So a client that sends no body delays no other client.
     void leaveIfIncomplete(EventLoop loop) {
       Runnable test =
           () -> {

@@ -9,7 +9,7 @@ import org.consulkv.base.digest.Sha256;
 ///
 /// Only a new value that is written after the files counts. A rollback, a sync or an import copies
 /// the key of an earlier emergency, with the files or with a value that the reader has seen. A
-/// reader that starts after the write cannot tell, and takes its turn.
+/// reader that starts after the write cannot detect it, and waits for its wave.
 ///
 /// Threading: one thread at a time.
 final class UrgentKey {

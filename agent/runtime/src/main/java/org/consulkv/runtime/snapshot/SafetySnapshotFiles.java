@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /// The directory of a server's [SafetySnapshots].
 ///
-/// A file goes only when it has expired, because nobody knows which one has the data. When the
-/// files have used up their budget, no further one is saved.
+/// A file goes only when it has expired, because any of them may have the lost data. When the files
+/// have used up their budget, no further one is saved.
 ///
 /// A file expires when the server has run for [#LIFETIME] since it was saved, also if it leads no
 /// more. The wall clock, which can jump, only names the files. Their ages are written to a file

@@ -37,7 +37,7 @@ class UploadFileTest {
   }
 
   @Test
-  void closesAReleasedFileOnlyWhenNobodyReadsIt() {
+  void closesAReleasedFileOnlyAfterItsLastReader() {
     UploadFile spool = spool("upload");
     UploadSpool.Content part = spool.keep(Bytes.utf8("a part"));
     assertThat(folder).isEmptyDirectory();

@@ -53,7 +53,10 @@ public final class SafetySnapshotNote {
         throw e;
       }
       throw new CommandError(
-          failure + ": " + e.text() + "\nTo proceed without a way back, add -allow-no-undo.");
+          failure
+              + ": "
+              + e.text()
+              + "\nTo proceed without a safety snapshot, add -allow-no-undo.");
     }
   }
 

@@ -103,9 +103,9 @@ public final class KvExport extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /// Call it after the list was requested. An agent tells only callers with a token that it has
-  /// hidden keys. For others, the preview of a rollback shows whether a rule could hide any: it
-  /// needs to read the whole prefix, which the agent checks even if it has no history.
+  /// Call it after the list was requested. An agent reports hidden keys only to callers with a
+  /// token. For others, the preview of a rollback shows whether a rule could hide any: it needs to
+  /// read the whole prefix, which the agent checks even if it has no history.
   private static boolean mayBePartial(Client client, String prefix) {
     if (client.hasToken()) {
       return client.usage().hasHiddenResults();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// sets the [ClientAddress] from it. Only then does the connection get its other handlers, and
 /// count towards the limit of its client.
 ///
-/// Whoever sends a header can claim any address. So only the configured balancers are admitted, and
+/// The sender of a header can claim any address. So only the configured balancers are admitted, and
 /// the header is never optional: a balancer that sends none would pass on that of its client.
 ///
 /// Threading: confined to the event loop of the connection.

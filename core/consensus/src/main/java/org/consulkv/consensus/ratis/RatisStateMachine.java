@@ -334,7 +334,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     events.logFailed(cause);
   }
 
-  /// Ratis calls this before it closes the log, whoever has begun to close the server.
+  /// Ratis calls this before it closes the log, whether Ratis or the agent closes the server.
   @Override
   public void close() {
     stopCacheEviction();

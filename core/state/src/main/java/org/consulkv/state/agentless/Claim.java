@@ -112,7 +112,7 @@ public record Claim(String serviceId, List<Host> holders, List<Host> rivals, lon
   /// Whether a request comes from another machine than those that have registered the instance.
   ///
   /// @param isProxied whether a load balancer has named its source. Unless the instance was
-  ///   registered from its own address, that and a holder's token are needed to tell
+  ///   registered from its own address, that and a holder's token are needed to decide
   public boolean isFromElsewhere(Host sender, boolean isProxied) {
     return !sender.source.isEmpty()
         && holders.stream().noneMatch(it -> it.source.equals(sender.source))

@@ -28,7 +28,7 @@ public record RolloutSecret(String value, long index) {
     return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE).map(it -> it.derive(folder));
   }
 
-  /// The input has a fixed length, so that nobody can extend the hash of a shorter name.
+  /// The input has a fixed length, which prevents a length extension attack.
   private String derive(Key folder) {
     String name = HexFormat.of().formatHex(Sha256.of(folder.encoded().toArray()));
     return HexFormat.of().formatHex(Sha256.of((value + name).getBytes(UTF_8)));

@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import { copyButton } from "../components/copy.js";
 import { download, openDialog, toast } from "../components/dialog.js";
 import { table } from "../components/lists.js";
-import { UndoGuard, showWayBack } from "../components/safety-snapshot.js";
+import { UndoGuard, showSafetySnapshot } from "../components/safety-snapshot.js";
 import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
 import { send } from "../core/api.js";
 import { bytes, count, shortDuration } from "../core/format.js";
@@ -115,7 +115,7 @@ function openRestore() {
       `;
     },
     async submit(form) {
-      showWayBack(await undo.send({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) }));
+      showSafetySnapshot(await undo.send({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) }));
       return `Restored ${datacenter}`;
     },
   });

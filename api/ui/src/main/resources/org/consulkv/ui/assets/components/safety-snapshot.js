@@ -15,7 +15,7 @@ export class UndoGuard {
     /** @param {Event} event */
     const onChange = (event) => (this.#isWaived = /** @type {HTMLInputElement} */ (event.target).checked);
     return this.#wasRefused
-      ? html`<label class="check"><input type="checkbox" @change=${onChange} />Proceed without a way back</label>`
+      ? html`<label class="check"><input type="checkbox" @change=${onChange} />Proceed without a safety snapshot</label>`
       : nothing;
   }
 
@@ -35,7 +35,7 @@ export class UndoGuard {
 }
 
 /** @param {Response} response of a write that has succeeded */
-export function showWayBack(response) {
+export function showSafetySnapshot(response) {
   const report = new URLSearchParams(response.headers.get("X-Consul-Safety-Snapshot") ?? "");
   const { status, server, file = "", earlier, error } = Object.fromEntries(report);
   if (status === "empty") return;

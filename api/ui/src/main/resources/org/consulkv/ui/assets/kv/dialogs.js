@@ -1,7 +1,7 @@
 // The dialogs of keys and folders.
 import { html, nothing } from "lit";
 import { download, openDialog } from "../components/dialog.js";
-import { UndoGuard, reportsSnapshot, showWayBack } from "../components/safety-snapshot.js";
+import { UndoGuard, reportsSnapshot, showSafetySnapshot } from "../components/safety-snapshot.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
@@ -117,7 +117,7 @@ export function openDelete(target) {
       // A change of the page closes dialogs, so the report opens after it.
       const parent = link("kv", parentOf(Key));
       const isLeaving = location.hash !== parent;
-      const report = () => reportsSnapshot(response) && showWayBack(response);
+      const report = () => reportsSnapshot(response) && showSafetySnapshot(response);
       if (isLeaving) addEventListener("hashchange", report, { once: true });
       else report();
       leaveTo(parent);

@@ -127,7 +127,7 @@ public final class UnwrittenFailures {
     return CompletableFuture.completedFuture(ROUND);
   }
 
-  /// Members take turns, so that those which never answer do not delay the others for long.
+  /// Asks members round-robin, so that unresponsive ones do not delay the others for long.
   private synchronized List<Inquiry> newInquiries(
       PeriodicTask.Round round, List<Announcement> members) {
     if (!round.isCurrent()) {
