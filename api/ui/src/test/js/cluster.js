@@ -79,6 +79,31 @@ export function clusterTests() {
     assert.equal(await agent.value("restored"), "before");
   });
 
+  browserTest("asks before it restores a snapshot that widens access", async (page, test) => {
+    const data = await mkdtemp(`${tmpdir()}/ui-open-`);
+    const open = new Agent();
+    test.after(() => {
+      open.stop();
+      return rm(data, { recursive: true, maxRetries: 5 });
+    });
+    const flags = ["-bind=127.0.0.1", "-server", "-bootstrap", "-ui", "-hcl", "acl { enabled = false }"];
+    await open.start([...flags, `-data-dir=${data}`]);
+    await open.ready();
+    await agent.put("kv/protected", "secret");
+    await visit(page, "snapshots");
+    const file = await downloaded(page, () => press(page, "Take and download"));
+    await page.goto(open.url);
+    await follow(page, "Snapshots");
+    await press(page, "Restore a snapshot");
+    await field(page, "Snapshot file").setInputFiles(file);
+    await submit(page, "Restore", { "Type dc1": "dc1" });
+    await see(page, "denies access by default");
+    assert.equal(await open.value("protected"), null);
+    await field(page, "Restore even if that could widen access").check();
+    await submit(page, "Restore");
+    await until("the restored key", async () => (await open.value("protected")) === "secret");
+  });
+
   browserTest("asks before it deletes a folder without a safety snapshot", async (page) => {
     await agent.put("kv/unsaved/a", "1");
     // This agent has no data directory, and so never refuses.

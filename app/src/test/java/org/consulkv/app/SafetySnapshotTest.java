@@ -185,6 +185,36 @@ class SafetySnapshotTest {
   }
 
   @Test
+  void aLargeSyncRollbackOrGuardedDeleteFollowsTheSameRule() throws IOException {
+    Path source = Files.createDirectory(folder.resolve("source"));
+    Files.writeString(source.resolve("small"), "1");
+    String[] sync = {"kv", "sync", ROOT, "-prune", source.toString(), "big/"};
+    Matcher index = Pattern.compile("Synced at index (\\d+)").matcher(client.consul(sync));
+    assertThat(index.find()).isTrue();
+    String at = "-at=" + index.group(1);
+    for (int i = 0; i < 24; i++) {
+      assertThat(client.put("/v1/kv/big/" + i + "?token=root", "x".repeat(500_000)))
+          .isEqualTo("200 true");
+    }
+    Files.writeString(directory(), "a file is in the way");
+    assertThat(client.consul(sync)).contains("nothing was changed", "-allow-no-undo");
+    assertThat(client.consul("kv", "rollback", ROOT, "-recurse", at, "big/"))
+        .contains("nothing was changed", "-allow-no-undo");
+    assertThat(
+            client.consul(
+                "kv", "delete", ROOT, "-recurse", "-guard=web", "-guard-allow-empty", "big/"))
+        .contains("nothing was changed", "-allow-no-undo");
+    Files.delete(directory());
+
+    String file = savedFile(client.consul("kv", "rollback", ROOT, "-recurse", at, "big/"));
+    assertThat(client.get("/v1/kv/big/0?token=root")).startsWith("404");
+    client.consul("snapshot", "restore", ROOT, file);
+    file = savedFile(client.consul(sync));
+    assertThat(client.get("/v1/kv/big/0?token=root")).startsWith("404");
+    assertThat(client.consul("kv", "export", "-snapshot=" + file, "big/0")).contains("\"big/0\"");
+  }
+
+  @Test
   void withoutAFileCommandsRefuseAndConsulsRoutesProceed() throws IOException {
     String saved = folder.resolve("saved.snap").toString();
     put("1");

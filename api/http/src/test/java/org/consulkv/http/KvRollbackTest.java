@@ -72,6 +72,22 @@ class KvRollbackTest {
   }
 
   @Test
+  void countsTheKeysOfSessionsThatItSkips() throws IOException {
+    String created =
+        send(
+                "PUT",
+                "session/create",
+                "{\"Behavior\":\"delete\",\"Checks\":[],\"LockDelay\":\"0s\"}")
+            .text();
+    String session = new ObjectMapper().readTree(created).path("ID").asText();
+    assertThat(send("PUT", "kv/p/worker?acquire=" + session, "w").text()).contains("true");
+    JsonNode preview = preview("p/?recurse&");
+    assertThat(preview.path("Skipped").asInt()).isOne();
+    assertThat(apply("p/?recurse&", preview).text())
+        .isEqualToIgnoringWhitespace("{\"Written\":2,\"Deleted\":1,\"Skipped\":1}");
+  }
+
+  @Test
   void showsTheEffectsOnLocksTtlsAndChecks() throws IOException {
     send("PUT", "catalog/register", "{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}");
     String session =

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.directory.ValueBudget;
@@ -94,10 +95,16 @@ public record SyncedPrefix(
   /// Applies all changes at one index, and returns it. Keys keep their flags, unless the plan has
   /// others.
   ///
+  /// @param sender sends the request
   /// @throws CommandError if a key has changed since the expected index
   public long apply(
-      Transport client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
-    return tryApply(client, plan, expectedIndex, message, breaksLocks)
+      Transport client,
+      SyncPlan plan,
+      String expectedIndex,
+      String message,
+      boolean breaksLocks,
+      Function<Request, Response> sender) {
+    return tryApply(client, plan, expectedIndex, message, breaksLocks, sender)
         .orElseThrow(() -> changedSince(expectedIndex));
   }
 
@@ -112,12 +119,17 @@ public record SyncedPrefix(
 
   /// As [#apply], but returns empty if a key has changed.
   public OptionalLong tryApply(
-      Transport client, SyncPlan plan, String expectedIndex, String message, boolean breaksLocks) {
+      Transport client,
+      SyncPlan plan,
+      String expectedIndex,
+      String message,
+      boolean breaksLocks,
+      Function<Request, Response> sender) {
     Request request =
         client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
     request.paramIfGiven("message", message);
     request.paramIf(breaksLocks, "break-locks", "");
-    try (Response response = withBody(request, plan).send()) {
+    try (Response response = sender.apply(withBody(request, plan))) {
       if (response.status() == CONFLICT && !response.hasKind(FailureKind.LOCKED)) {
         return OptionalLong.empty();
       }

@@ -162,7 +162,13 @@ public sealed interface GuardedWrite {
   /// the caller compares them, and the request requires that the folder is unchanged since.
   ///
   /// @param folder from which the plan was made
-  record OfFolder(SyncedPrefix folder, SyncPlan plan, String expectedIndex, String message)
+  /// @param sender sends the write, but not its undo, which must not need a safety snapshot
+  record OfFolder(
+      SyncedPrefix folder,
+      SyncPlan plan,
+      String expectedIndex,
+      String message,
+      Function<Request, Response> sender)
       implements GuardedWrite {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -219,7 +225,8 @@ public sealed interface GuardedWrite {
 
     @Override
     public OptionalLong apply(Transport client, Stored before) {
-      return send(client, plan, expectedIndex, message);
+      return folder.tryApply(
+          client.withTimeout(TIMEOUT), plan, expectedIndex, message, false, sender);
     }
 
     @Override
@@ -263,7 +270,8 @@ public sealed interface GuardedWrite {
 
     /// Each key gets the flags that it had in [#folder].
     private OptionalLong send(Transport client, SyncPlan changes, String index, String text) {
-      return folder.tryApply(client.withTimeout(TIMEOUT), changes, index, text, false);
+      return folder.tryApply(
+          client.withTimeout(TIMEOUT), changes, index, text, false, Request::send);
     }
   }
 }

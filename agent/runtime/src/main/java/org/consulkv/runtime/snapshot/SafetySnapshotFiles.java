@@ -91,11 +91,12 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
   }
 
   @Override
-  public synchronized Path save(SafetySnapshots.Cause cause) throws IOException {
+  public synchronized Path save(SafetySnapshots.Cause cause, boolean usesReserve)
+      throws IOException {
     try {
       DurableFiles.createDirectories(directory);
       List<Path> earlier = saved();
-      requireSpace(earlier);
+      requireSpace(earlier, usesReserve);
       String name =
           String.format(
               Locale.ROOT,
@@ -124,13 +125,15 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
     return saved().size();
   }
 
-  private void requireSpace(List<Path> files) throws IOException {
+  private void requireSpace(List<Path> files, boolean usesReserve) throws IOException {
     long used = 0;
     for (Path file : files) {
       used += Files.size(file);
     }
     long budget = (used + Files.getFileStore(directory).getUsableSpace()) / BUDGET_DIVISOR;
-    if (used + stateBytes.getAsLong() > budget || files.size() >= MAX_FILES) {
+    boolean isFull = used + stateBytes.getAsLong() > budget || files.size() >= MAX_FILES;
+    boolean isHalfFull = used >= budget / 2 || files.size() >= MAX_FILES / 2;
+    if (isFull || (isHalfFull && !usesReserve)) {
       throw new IOException(
           "no room in "
               + directory
@@ -140,7 +143,9 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
               + (used >> 20)
               + " of "
               + (budget >> 20)
-              + " MB; delete those that you do not need, or free disk space");
+              + " MB"
+              + (isFull ? "" : " (the rest is reserved for tokens that may write all keys)")
+              + "; delete those that you do not need, or free disk space");
     }
   }
 

@@ -39,21 +39,32 @@ class SafetySnapshotFilesTest {
     SafetySnapshotFiles files = start();
     List<Path> saved = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
-      saved.add(files.save(i % 3 == 0 ? RESTORE : DELETE));
+      saved.add(files.save(i % 3 == 0 ? RESTORE : DELETE, true));
     }
     try (var sparse = new RandomAccessFile(saved.getFirst().toFile(), "rw")) {
       sparse.setLength(Files.getFileStore(folder).getUsableSpace() / 2);
     }
 
-    assertThatThrownBy(() -> files.save(DELETE)).hasMessageContaining("no room");
+    assertThatThrownBy(() -> files.save(DELETE, true)).hasMessageContaining("no room");
     assertThat(files.paths()).isEqualTo(saved);
+  }
+
+  @Test
+  void reservesHalfOfTheBudget() throws IOException {
+    SafetySnapshotFiles files = start();
+    try (var sparse = new RandomAccessFile(files.save(DELETE, false).toFile(), "rw")) {
+      sparse.setLength(Files.getFileStore(folder).getUsableSpace() / 4);
+    }
+
+    assertThatThrownBy(() -> files.save(DELETE, false)).hasMessageContaining("reserved");
+    assertThat(files.save(RESTORE, true)).exists();
   }
 
   @Test
   void countsTheAgeAcrossRestartsWhateverTheWallClockSays() throws IOException {
     Path saved;
     try (var files = start()) {
-      saved = files.save(DELETE);
+      saved = files.save(DELETE, true);
       time.advance(Duration.ofHours(2));
       assertThat(files.renew(saved)).isTrue();
       time.advance(Duration.ofHours(1));
@@ -72,7 +83,7 @@ class SafetySnapshotFilesTest {
   @Test
   void deletesFilesAfterThreeDaysAndUnfinishedOnesAtOnce() throws IOException {
     SafetySnapshotFiles files = start();
-    Path saved = files.save(DELETE);
+    Path saved = files.save(DELETE, true);
     Files.writeString(Path.of(saved + ".tmp"), "left by a crash");
 
     time.advance(Duration.ofHours(71));
@@ -84,7 +95,7 @@ class SafetySnapshotFilesTest {
   @Test
   void aJumpOfTheWallClockDeletesNothing() throws IOException {
     SafetySnapshotFiles files = start();
-    var _ = files.save(DELETE);
+    var _ = files.save(DELETE, true);
 
     time.moveWallClock(Duration.ofDays(4));
     time.advance(Duration.ofMinutes(2));
@@ -97,7 +108,7 @@ class SafetySnapshotFilesTest {
     stateBytes = Files.getFileStore(folder).getTotalSpace();
     SafetySnapshotFiles files = start();
 
-    assertThatThrownBy(() -> files.save(DELETE)).hasMessageContaining("no room");
+    assertThatThrownBy(() -> files.save(DELETE, true)).hasMessageContaining("no room");
     assertThat(files.paths()).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
@@ -49,15 +50,38 @@ public final class SafetySnapshotNote {
     try (Response response = request.sendOk()) {
       return new SafetySnapshotNote(response);
     } catch (ClientError e) {
-      if (e.kind() != FailureKind.NO_UNDO) {
-        throw e;
-      }
-      throw new CommandError(
-          failure
-              + ": "
-              + e.text()
-              + "\nTo proceed without a safety snapshot, add -allow-no-undo.");
+      throw e.kind() == FailureKind.NO_UNDO ? refusal(e, failure) : e;
     }
+  }
+
+  /// Returns a function that sends a sync or a rollback, and prints the note if there is one. Its
+  /// caller checks the status of the response.
+  ///
+  /// @param prefix that of the changed keys
+  public static Function<Request, Response> sender(
+      Flag override, String failure, String prefix, Terminal terminal) {
+    return request -> {
+      request.paramIf(!override.isOn(), "require-undo", "");
+      Response response = request.send();
+      if (response.hasKind(FailureKind.NO_UNDO)) {
+        try (response) {
+          throw refusal(response.unexpected(), failure);
+        }
+      }
+      var note = new SafetySnapshotNote(response);
+      if (!note.fields.isEmpty()) {
+        note.print(terminal, "", prefix);
+      }
+      return response;
+    };
+  }
+
+  private static CommandError refusal(ClientError cause, String failure) {
+    return new CommandError(
+        failure
+            + ": "
+            + cause.text()
+            + "\nTo proceed without a safety snapshot, add -allow-no-undo.");
   }
 
   /// Prints nothing if the delete of a folder needed no snapshot.

@@ -6,7 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.directory.ValueBudget;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.CommandError;
@@ -28,7 +30,7 @@ final class GuardedImport {
     entries.put(entry.key(), entry);
   }
 
-  void write(GuardFlags guard, Client client, Terminal terminal) {
+  void write(GuardFlags guard, Flag allowNoUndo, String failure, Client client, Terminal terminal) {
     if (entries.isEmpty()) {
       return;
     }
@@ -40,7 +42,8 @@ final class GuardedImport {
       flags.put(key.substring(prefix.length()), entry.flags());
     });
     SyncedPrefix keys = KeyEdits.read(client, prefix, "", values::containsKey);
-    long _ = KeyEdits.of(keys, values, flags).guarded(guard, "", client, terminal);
+    var sender = SafetySnapshotNote.sender(allowNoUndo, failure, prefix, terminal);
+    long _ = KeyEdits.of(keys, values, flags).guarded(guard, "", sender, client, terminal);
     entries.keySet().forEach(key -> terminal.print("Imported: " + key));
   }
 

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -18,6 +19,7 @@ import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 
 /// A deletion, an import or a rollback in the form of a sync: one atomic check-and-set whose keys
 /// are known beforehand, so that a guard can undo it.
@@ -73,8 +75,13 @@ record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
   }
 
   /// Returns the index of the write when it has baked.
-  long guarded(GuardFlags guard, String message, Client client, Terminal terminal) {
+  long guarded(
+      GuardFlags guard,
+      String message,
+      Function<Request, Response> sender,
+      Client client,
+      Terminal terminal) {
     return guard.run(
-        new GuardedWrite.OfFolder(keys, plan, keys.index(), message), client, terminal);
+        new GuardedWrite.OfFolder(keys, plan, keys.index(), message, sender), client, terminal);
   }
 }

@@ -104,7 +104,10 @@ public final class KvDelete extends ClientCommand {
         && keys.modifyIndexes().values().stream().anyMatch(at -> at != modifyIndex.number())) {
       return reportConflict(key, terminal);
     }
-    long _ = KeyEdits.of(keys, Map.of(), Map.of()).guarded(guard, message.text(), client, terminal);
+    var sender = SafetySnapshotNote.sender(allowNoUndo, failure(), key, terminal);
+    long _ =
+        KeyEdits.of(keys, Map.of(), Map.of())
+            .guarded(guard, message.text(), sender, client, terminal);
     KeyArgument.noteWildcard(key, terminal);
     return reportSuccess(key, terminal);
   }
@@ -145,8 +148,8 @@ public final class KvDelete extends ClientCommand {
     if (key.isEmpty() && !recurse.isOn()) {
       return "Error! Missing KEY argument";
     }
-    if (allowNoUndo.isOn() && (!recurse.isOn() || guard.isSet())) {
-      return "Error! -allow-no-undo needs -recurse, and does not work with -guard";
+    if (allowNoUndo.isOn() && !recurse.isOn()) {
+      return "Error! -allow-no-undo needs -recurse";
     }
     if (!cas.isOn()) {
       return modifyIndex.isSet() ? "Cannot specify -modify-index without -cas!" : "";

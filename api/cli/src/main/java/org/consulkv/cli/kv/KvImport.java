@@ -15,6 +15,7 @@ import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.folder.KeyFiles;
@@ -38,6 +39,7 @@ public final class KvImport extends ClientCommand {
       flags.string(
           "foreign-checks", "ACTION", "For key checks that run on other nodes: adopt or drop");
   private final GuardFlags guard = new GuardFlags(flags);
+  private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
 
   public KvImport() {
     super(RequestScope.NAMESPACE, "Error! Failed writing data");
@@ -71,6 +73,9 @@ public final class KvImport extends ClientCommand {
     }
     refuseSecondArgument(arguments);
     guard.validate();
+    if (allowNoUndo.isOn() && !guard.isSet()) {
+      return terminal.fail("Error! -allow-no-undo needs -guard");
+    }
     var guarded = new GuardedImport();
     var bindings = new ImportedBindings(client, foreignChecks.text());
     try (Progress progress = terminal.progress();
@@ -117,7 +122,7 @@ public final class KvImport extends ClientCommand {
     } catch (IOException e) {
       return terminal.fail("Error! Failed to read file: " + e.getMessage());
     }
-    guarded.write(guard, client, terminal);
+    guarded.write(guard, allowNoUndo, failure(), client, terminal);
     return ExitCode.OK;
   }
 

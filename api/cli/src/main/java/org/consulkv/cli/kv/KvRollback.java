@@ -8,6 +8,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
@@ -19,6 +20,7 @@ import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 
 /// `consul kv rollback`.
@@ -36,6 +38,7 @@ public final class KvRollback extends ClientCommand {
           "exclude", "GLOB", "With -recurse, keeps the keys with this name or relative path");
   private final GuardFlags guard = new GuardFlags(flags);
   private final LossFlags losses = new LossFlags(flags);
+  private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
   private final Flag message = MessageFlag.declare(flags);
   private final OutputFormat format = outputFormat();
 
@@ -96,7 +99,7 @@ public final class KvRollback extends ClientCommand {
       PlannedRollback planned = PlannedRollback.read(client, scope, point);
       result = planOnly ? planned.preview() : apply(planned, client, terminal);
     } else {
-      result = askServer(key, point, planOnly, client);
+      result = askServer(key, point, planOnly, client, terminal);
     }
     return report(result, key, planOnly, terminal);
   }
@@ -113,21 +116,27 @@ public final class KvRollback extends ClientCommand {
     }
     SyncedPrefix keys = planned.edits().keys();
     SyncPlan plan = planned.edits().plan();
+    var sender = SafetySnapshotNote.sender(allowNoUndo, failure(), keys.prefix(), terminal);
     long written;
     if (guard.isSet()) {
-      written = planned.edits().guarded(guard, message.text(), client, terminal);
+      written = planned.edits().guarded(guard, message.text(), sender, client, terminal);
     } else if (plan.isEmpty()) {
       written = Long.parseLong(keys.index());
     } else {
-      written = keys.apply(client, plan, keys.index(), message.text(), losses.breaksLocks());
+      written =
+          keys.apply(client, plan, keys.index(), message.text(), losses.breaksLocks(), sender);
     }
-    return new JsonObject()
-        .put("Index", written)
-        .put("Written", plan.writes().size())
-        .put("Deleted", plan.deletions().size());
+    JsonObject result =
+        new JsonObject()
+            .put("Index", written)
+            .put("Written", plan.writes().size())
+            .put("Deleted", plan.deletions().size());
+    long skipped = planned.preview().number("Skipped");
+    return skipped == 0 ? result : result.put("Skipped", skipped);
   }
 
-  private JsonObject askServer(String key, String point, boolean planOnly, Client client) {
+  private JsonObject askServer(
+      String key, String point, boolean planOnly, Client client, Terminal terminal) {
     String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
     Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
     request.paramIf(index.isSet(), "cas", index.text());
@@ -135,22 +144,34 @@ public final class KvRollback extends ClientCommand {
     request.paramIf(key.isEmpty() && !planOnly, "all", "");
     request.paramIf(losses.breaksLocks() && !planOnly, "break-locks", "");
     request.paramIf(message.isSet() && !planOnly, "message", message.text());
-    return request.sendOk().requiredObject();
+    if (planOnly) {
+      return request.sendOk().requiredObject();
+    }
+    try (Response response =
+        SafetySnapshotNote.sender(allowNoUndo, failure(), key, terminal).apply(request)) {
+      response.expect(200);
+      return response.requiredObject();
+    }
   }
 
   private int report(JsonObject result, String key, boolean planOnly, Terminal terminal) {
     if (format.printed(result, terminal)) {
       return planOnly && !result.objects("Changes").isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
     }
+    long skipped = result.number("Skipped");
+    if (skipped > 0) {
+      terminal.print(
+          (planOnly ? "Skips " : "Skipped ")
+              + skipped
+              + (skipped == 1 ? " key" : " keys")
+              + " of sessions with Behavior=delete");
+    }
     if (planOnly) {
       return printPlan(result, key, terminal);
     }
     String name = key.isEmpty() ? "all keys" : key;
     if (result.number("Written") + result.number("Deleted") == 0) {
-      terminal.print(
-          "No changes: nothing to roll back in "
-              + name
-              + ". Keys of sessions with Behavior=delete are skipped");
+      terminal.print("No changes: nothing to roll back in " + name);
       return ExitCode.OK;
     }
     terminal.print(
@@ -210,7 +231,7 @@ public final class KvRollback extends ClientCommand {
     var options = new StringBuilder(recurse.isOn() ? "-recurse " : "");
     for (FlagSet.Given given : flags.given()) {
       String name = given.flag().name();
-      if (name.matches("exclude|guard.*|bake")) {
+      if (name.matches("exclude|guard.*|bake|allow-no-undo")) {
         options.append(ShellWords.quote("-" + name + "=" + given.value())).append(' ');
       }
     }

@@ -19,6 +19,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.directory.DirectoryReader;
 import org.consulkv.cli.flag.Flag;
@@ -43,6 +44,7 @@ public final class KvSync extends ClientCommand {
   private final Flag prune =
       flags.toggle("prune", "Deletes keys that have no file; with -to-files, the reverse");
   private final LossFlags losses = new LossFlags(flags);
+  private final Flag allowNoUndo = SafetySnapshotNote.declareOverride(flags);
   private final Flag expand =
       flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
   private final Flag message = MessageFlag.declare(flags);
@@ -109,6 +111,9 @@ public final class KvSync extends ClientCommand {
     }
     if (toFiles.isOn() && losses.breaksLocks()) {
       return terminal.fail("Error! -to-files changes no key, so it excludes -break-locks");
+    }
+    if (toFiles.isOn() && allowNoUndo.isOn()) {
+      return terminal.fail("Error! -to-files changes no key, so it excludes -allow-no-undo");
     }
     if (format.isJson() && (!dryRun.isOn() || toFiles.isOn())) {
       return terminal.fail("Error! -format=json needs -dry-run, and excludes -to-files");
@@ -204,11 +209,14 @@ public final class KvSync extends ClientCommand {
               + ", before that of -index. Nothing was written.");
     }
     String expected = index.isSet() ? index.text() : keys.index();
+    var sender = SafetySnapshotNote.sender(allowNoUndo, failure(), prefix, terminal);
     long written =
         guard.isSet()
             ? guard.run(
-                new GuardedWrite.OfFolder(keys, plan, expected, message.text()), client, terminal)
-            : keys.apply(client, plan, expected, message.text(), losses.breaksLocks());
+                new GuardedWrite.OfFolder(keys, plan, expected, message.text(), sender),
+                client,
+                terminal)
+            : keys.apply(client, plan, expected, message.text(), losses.breaksLocks(), sender);
     return plan.isEmpty() && keys.index().equals(Long.toString(written))
         ? unapplied(plan, keys, terminal)
         : applied(plan, Long.toString(written), terminal);

@@ -71,12 +71,14 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
     Set<String> skipped = new HashSet<>();
     List<JsonObject> changes = new ArrayList<>();
     long locked = 0;
+    long ofSessions = 0;
     Optional<String> endedLock = Optional.empty();
     for (String name : proposed.plan().names()) {
       JsonObject ofKey = previewOf(client, proposed.keys().prefix() + name, Long.toString(at));
       if (ofKey.objects("Changes").isEmpty()) {
         skipped.add(name);
       }
+      ofSessions += ofKey.number("Skipped");
       locked += ofKey.number("Locked");
       if (endedLock.isEmpty() && !ofKey.text("EndedLock").isEmpty()) {
         endedLock = Optional.of(ofKey.text("EndedLock"));
@@ -96,6 +98,9 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
             .put("Written", edits.plan().writes().size())
             .put("Deleted", edits.plan().deletions().size())
             .put("Locked", locked);
+    if (ofSessions > 0) {
+      preview.put("Skipped", ofSessions);
+    }
     endedLock.ifPresent(key -> preview.put("EndedLock", key));
     return new PlannedRollback(edits, preview.put("Changes", changes));
   }

@@ -55,13 +55,13 @@ class KvSyncTest {
   void sendsOnlyTheDifferenceInOneRequestAndKeepsFlags() throws IOException {
     files("same=1", "changed=2", "d/new=3");
     keys("same=1", "changed=1", "old=1", "d/=", ".hidden=1", "x.md=1");
-    agent.on("PUT /v1/kv-sync/app/?cas=7&message=a+b", 200, "{\"Index\":8}");
+    agent.on("PUT /v1/kv-sync/app/?cas=7&message=a+b&require-undo=", 200, "{\"Index\":8}");
     assertThat(sync("-prune", "-message=a b", "-exclude=*.md")).isZero();
     assertThat(agent.requests())
         .containsExactly(
             LIST,
             """
-            PUT /v1/kv-sync/app/?cas=7&message=a+b {"Set":[\
+            PUT /v1/kv-sync/app/?cas=7&message=a+b&require-undo= {"Set":[\
             {"Key":"app/changed","Value":"Mg==","Flags":5},\
             {"Key":"app/d/new","Value":"Mw==","Flags":0}],"Delete":["app/old"]}\
             """);
@@ -128,8 +128,8 @@ class KvSyncTest {
   @Test
   void failsIfTheKeysChangedAfterThePlan() throws IOException {
     files("a=1");
-    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7", 409, "changed");
-    agent.on("PUT /v1/kv-sync/app/?cas=6", 409, "changed");
+    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7&require-undo=", 409, "changed");
+    agent.on("PUT /v1/kv-sync/app/?cas=6&require-undo=", 409, "changed");
     assertThat(sync("-index=6")).isOne();
     assertThat(shell.err()).contains("have changed since index 6");
     assertThat(sync()).isOne();
@@ -139,7 +139,7 @@ class KvSyncTest {
   @Test
   void namesTheLargestValueIfTheRequestIsTooLarge() throws IOException {
     files("a=1", "b=123", "c=12");
-    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7", 413, "too large");
+    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7&require-undo=", 413, "too large");
     assertThat(sync()).isOne();
     assertThat(shell.err()).contains("too large", "app/b with 3 bytes");
   }

@@ -82,13 +82,15 @@ class KvTreeCommandsTest {
   }
 
   @Test
-  void doesNotClaimThatAKeyWhichARollbackMayHaveSkippedIsUnchanged() {
-    agent.on("PUT /v1/kv-rollback/a?at=5", 200, "{\"Written\": 0, \"Deleted\": 0}");
+  void countsTheKeysThatARollbackHasSkipped() {
+    agent.on("PUT /v1/kv-rollback/a?at=5&require-undo=", 200, "{\"Written\": 0, \"Skipped\": 1}");
     assertThat(shell.run("kv", "rollback", "-at=5", "a")).isZero();
     assertThat(shell.out())
         .isEqualTo(
-            "No changes: nothing to roll back in a. Keys of sessions with Behavior=delete are"
-                + " skipped\n");
+            """
+            Skipped 1 key of sessions with Behavior=delete
+            No changes: nothing to roll back in a
+            """);
   }
 
   @Test

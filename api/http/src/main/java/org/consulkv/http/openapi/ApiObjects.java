@@ -176,9 +176,9 @@ final class ApiObjects {
       case KV_COUNT -> fields(INT, "Count");
       case KV_PURGE -> fields(ApiType.KV_BACKUPS.list(), "Backups").with(BOOL, "UnknownKey");
       case KV_BACKUPS -> fields(STRING, "Server").with(BOOL, "Known").with(STRING.list(), "Files");
-      case KV_ROLLBACK -> fields(INT, "Written", "Deleted");
+      case KV_ROLLBACK -> fields(INT, "Written", "Deleted", "Skipped");
       case KV_ROLLBACK_PREVIEW ->
-          fields(INT, "At", "Index", "Written", "Deleted", "Locked")
+          fields(INT, "At", "Index", "Written", "Deleted", "Skipped", "Locked")
               .with(ApiType.KV_ROLLBACK_CHANGE.list(), "Changes");
       case KV_ROLLBACK_CHANGE ->
           fields(STRING, "Key", "Change", "OldTTL", "TTL")

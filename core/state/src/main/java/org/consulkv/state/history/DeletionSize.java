@@ -1,6 +1,7 @@
 package org.consulkv.state.history;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
@@ -8,7 +9,7 @@ import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
-/// Measures a recursive delete as the history would count it.
+/// Measures the keys that a write deletes or replaces, as the history would count it.
 public final class DeletionSize {
   private DeletionSize() {}
 
@@ -19,18 +20,27 @@ public final class DeletionSize {
         .orElse(0L);
   }
 
+  /// Whether these entries are larger than the limit.
+  public static boolean exceeds(Stream<KvEntry> entries, long limitBytes) {
+    return entries.mapToLong(DeletionSize::bytes).sum() > limitBytes;
+  }
+
   /// Reads no more keys than the limit holds. A key under several prefixes counts for each.
   public static boolean exceeds(StateView state, List<Key> prefixes, long limitBytes) {
     long bytes = 0;
     for (Key prefix : prefixes) {
       TreeScan<KvEntry> keys = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
       for (KvEntry entry = keys.next(); entry != null; entry = keys.next()) {
-        bytes += UndoRecord.bytes(entry.key(), "", "", "", entry);
+        bytes += bytes(entry);
         if (bytes > limitBytes) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  private static long bytes(KvEntry entry) {
+    return UndoRecord.bytes(entry.key(), "", "", "", entry);
   }
 }

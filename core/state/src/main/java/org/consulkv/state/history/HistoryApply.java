@@ -151,7 +151,7 @@ public final class HistoryApply {
         BindingApply.suspend(txn, write.write().key());
       }
     }
-    return new HistoryOutcome.Restored(writes.size(), deletions.size());
+    return new HistoryOutcome.Restored(writes.size(), deletions.size(), plan.skipped());
   }
 
   /// Whether a restored check is suspended unless the rollback starts checks.

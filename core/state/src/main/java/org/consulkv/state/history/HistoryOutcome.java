@@ -7,8 +7,8 @@ import org.consulkv.state.kv.Key;
 public sealed interface HistoryOutcome extends Outcome {
   record Done() implements HistoryOutcome {}
 
-  /// The numbers of keys that a rollback changed.
-  record Restored(int written, int deleted) implements HistoryOutcome {}
+  /// The numbers of keys that a rollback changed, and [skipped][RollbackPlan#skipped].
+  record Restored(int written, int deleted, int skipped) implements HistoryOutcome {}
 
   /// The former values of the key, up to this index, must also leave the change log.
   record Purged(Key key, long index) implements HistoryOutcome {}

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// both use it. All methods throw [HistoryUnavailableException] unless they know the exact answer.
 ///
 /// @param index the one whose state is restored
-public record RollbackPlan(long index, List<Step> steps) {
+/// @param skipped the number of keys that differ, but stay because they end with a session
+public record RollbackPlan(long index, List<Step> steps, int skipped) {
   /// The change of one key.
   ///
   /// @param current null if the key is created
@@ -53,22 +55,26 @@ public record RollbackPlan(long index, List<Step> steps) {
   public static RollbackPlan of(StateView view, Key scope, boolean recurse, HistoryPoint point) {
     long index = HistoryQueries.indexOf(view, point);
     List<Step> steps = new ArrayList<>();
+    int skipped = 0;
     for (Key key : recurse ? changedSince(view, scope, index) : List.of(scope)) {
       KvEntry past = HistoryQueries.get(view, key, index).orElse(null);
       KvEntry current = KvApply.entry(view, key).orElse(null);
-      if (isEphemeral(view, key, current, past, index)) {
+      if (past == null
+          ? current == null
+          : current != null && current.hasContent(past.value(), past.flags())) {
         continue;
       }
-      if (past == null && current != null) {
+      if (isEphemeral(view, key, current, past, index)) {
+        skipped++;
+      } else if (past == null) {
         steps.add(new Step(key, current, null, Duration.ZERO, null));
-      } else if (past != null
-          && (current == null || !current.hasContent(past.value(), past.flags()))) {
+      } else {
         Duration ttl = HistoryQueries.replacedTtl(view, key, index);
         Binding binding = current == null ? HistoryQueries.deletedBinding(view, key, index) : null;
         steps.add(new Step(key, current, past, ttl, binding));
       }
     }
-    return new RollbackPlan(index, steps);
+    return new RollbackPlan(index, steps, skipped);
   }
 
   /// Whether the key ends with a session, now or at the index. It then says that a process is
@@ -97,6 +103,11 @@ public record RollbackPlan(long index, List<Step> steps) {
   /// Returns the first key whose lock it would take from its holder.
   public Optional<Key> endedLock(StateView view) {
     return steps.stream().filter(step -> step.endsLock(view)).map(Step::key).findFirst();
+  }
+
+  /// The present entries that it deletes or overwrites.
+  public Stream<KvEntry> replaced() {
+    return steps.stream().flatMap(step -> Stream.ofNullable(step.current()));
   }
 
   public int deleted() {

@@ -309,7 +309,7 @@ class HistoryApplyTest {
     store.put("ab", "stays");
 
     assertThat(store.apply(new HistoryCommand.Rollback(Key.of("a"), false, point, false, 0, false)))
-        .isEqualTo(new HistoryOutcome.Restored(1, 0));
+        .isEqualTo(new HistoryOutcome.Restored(1, 0, 0));
 
     assertThat(store.values()).isEqualTo(Map.of("a", "old", "ab", "stays"));
     assertThat(KvQueries.details(store.store.snapshot(), Key.of("a")).ttl()).isEqualTo(ttl);

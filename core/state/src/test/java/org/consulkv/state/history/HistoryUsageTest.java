@@ -97,7 +97,7 @@ class HistoryUsageTest {
     var rollback =
         new HistoryCommand.Rollback(
             Key.of("app/db/"), true, HistoryPoint.ofIndex(index), false, 0, false);
-    assertThat(store.apply(rollback)).isEqualTo(new HistoryOutcome.Restored(2, 0));
+    assertThat(store.apply(rollback)).isEqualTo(new HistoryOutcome.Restored(2, 0, 0));
   }
 
   @Test

@@ -216,7 +216,9 @@ public final class KvRoutes {
                     Parameter.CAS_ROLLBACK,
                     Parameter.ALL_KEYS,
                     Parameter.BREAK_LOCKS,
-                    Parameter.MESSAGE),
+                    Parameter.REQUIRE_UNDO,
+                    Parameter.MESSAGE)
+                .documentsHeader(SafetySnapshotHeader.NAME),
             routes
                 .at("/v1/kv-secret/{key}")
                 .with(Route.Trait.NOT_IN_CONSUL)
@@ -488,14 +490,23 @@ public final class KvRoutes {
             KvParameters.point(query, clock),
             cas,
             query.first(Parameter.MESSAGE),
-            query.isOn(Parameter.BREAK_LOCKS)),
-        restored ->
-            request.json(json -> {
-              json.writeStartObject();
-              json.writeNumberField("Written", restored.written());
-              json.writeNumberField("Deleted", restored.deleted());
-              json.writeEndObject();
-            }));
+            query.isOn(Parameter.BREAK_LOCKS),
+            query.isOn(Parameter.REQUIRE_UNDO)),
+        done ->
+            request
+                .responder()
+                .json(
+                    SafetySnapshotHeader.add(request.reply(200), done.snapshot()),
+                    json -> {
+                      var restored = done.result();
+                      json.writeStartObject();
+                      json.writeNumberField("Written", restored.written());
+                      json.writeNumberField("Deleted", restored.deleted());
+                      if (restored.skipped() > 0) {
+                        json.writeNumberField("Skipped", restored.skipped());
+                      }
+                      json.writeEndObject();
+                    }));
   }
 
   private static void purge(ApiRequest request) {

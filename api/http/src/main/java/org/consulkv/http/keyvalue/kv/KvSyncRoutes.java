@@ -6,6 +6,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.SafetySnapshotHeader;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.format.json.JsonMapping;
@@ -26,7 +27,8 @@ record KvSyncRoutes(long maxValueBytes) {
         .with(Route.Trait.NOT_IN_CONSUL)
         .on("PUT", RouteGuard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
         .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
-        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE, Parameter.BREAK_LOCKS)
+        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE, Parameter.BREAK_LOCKS, Parameter.REQUIRE_UNDO)
+        .documentsHeader(SafetySnapshotHeader.NAME)
         .documentsBody(ApiType.KV_SYNC)
         .with(Route.Trait.STREAMS_BODY, Route.Trait.REFUSES_NAMESPACES);
   }
@@ -45,14 +47,20 @@ record KvSyncRoutes(long maxValueBytes) {
     QueryString query = request.query();
     OptionalLong cas = cas(query);
 
-    request.respond(
+    request.run(
         new KvSync(
             new Key(request.rest()),
             cas,
             query.first(Parameter.MESSAGE),
             request.exchange().bodyStream(),
             maxValueBytes,
-            query.isOn(Parameter.BREAK_LOCKS)),
-        SYNCED);
+            query.isOn(Parameter.BREAK_LOCKS),
+            query.isOn(Parameter.REQUIRE_UNDO)),
+        done ->
+            request
+                .responder()
+                .json(
+                    SafetySnapshotHeader.add(request.reply(200), done.snapshot()),
+                    json -> SYNCED.write(json, done.result())));
   }
 }

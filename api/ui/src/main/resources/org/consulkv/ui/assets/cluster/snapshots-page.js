@@ -4,9 +4,10 @@ import { download, openDialog, toast } from "../components/dialog.js";
 import { table } from "../components/lists.js";
 import { UndoGuard, showSafetySnapshot } from "../components/safety-snapshot.js";
 import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
-import { send } from "../core/api.js";
+import { ApiError, send } from "../core/api.js";
 import { bytes, count, shortDuration } from "../core/format.js";
 import { route } from "../core/router.js";
+import { notify } from "../core/state.js";
 import { View } from "../core/view.js";
 
 const SNAPSHOT = { path: "snapshot", needs: 'acl = "write"' };
@@ -91,10 +92,19 @@ async function save() {
   toast(`Downloaded ${name} (${bytes(file.size)})`);
 }
 
+const forceField = () =>
+  html`<label class="check"><input name="force" type="checkbox" />Restore even if that could widen access</label>`;
+
 /** Many clusters are called dc1, so the dialog also names the agent and the servers. */
 function openRestore() {
   const { datacenter } = route;
   const undo = new UndoGuard();
+  let wasRefused = false;
+  /** The consent holds only for the file that was refused. */
+  const onFile = () => {
+    wasRefused = false;
+    notify();
+  };
   openDialog({
     title: `Replace all data in ${datacenter}`,
     action: "Restore",
@@ -110,12 +120,18 @@ function openRestore() {
           yours.
         </p>
         <div class="notice warning">${facts({ Datacenter: datacenter, Agent: location.host, Servers: servers })}</div>
-        <label>Snapshot file <input name="file" type="file" required /></label>
-        ${undo.field()}
+        <label>Snapshot file <input name="file" type="file" required @change=${onFile} /></label>
+        ${wasRefused ? forceField() : nothing} ${undo.field()}
       `;
     },
     async submit(form) {
-      showSafetySnapshot(await undo.send({ ...SNAPSHOT, body: /** @type {File} */ (form.get("file")) }));
+      const params = { force: form.has("force") ? "" : undefined };
+      try {
+        showSafetySnapshot(await undo.send({ ...SNAPSHOT, params, body: /** @type {File} */ (form.get("file")) }));
+      } catch (error) {
+        wasRefused ||= error instanceof ApiError && error.status === 400;
+        throw error;
+      }
       return `Restored ${datacenter}`;
     },
   });

@@ -15,7 +15,9 @@ export class UndoGuard {
     /** @param {Event} event */
     const onChange = (event) => (this.#isWaived = /** @type {HTMLInputElement} */ (event.target).checked);
     return this.#wasRefused
-      ? html`<label class="check"><input type="checkbox" @change=${onChange} />Proceed without a safety snapshot</label>`
+      ? html`<label class="check"
+          ><input type="checkbox" @change=${onChange} />Proceed without a safety snapshot</label
+        >`
       : nothing;
   }
 

@@ -2,8 +2,9 @@
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { openDialog } from "../components/dialog.js";
+import { UndoGuard, reportsSnapshot, showSafetySnapshot } from "../components/safety-snapshot.js";
 import { problem, valueOf } from "../components/widgets.js";
-import { ApiError, rule, send, write } from "../core/api.js";
+import { ApiError, rule, send } from "../core/api.js";
 import { count, shortDuration } from "../core/format.js";
 import { encodePath } from "../core/router.js";
 import { notify } from "../core/state.js";
@@ -26,7 +27,7 @@ import { breakLocksField } from "./locks.js";
  * @property {boolean} [RestoresChecks]
  * @property {boolean} [ValuesOmitted]
  */
-/** @typedef {{ At: number, Index: number, Written: number, Deleted: number }} Counts */
+/** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Skipped?: number }} Counts */
 /** @typedef {Counts & { EndedLock?: string, Changes: Step[] }} Preview */
 
 const VERBS = { created: "restore", updated: "change", deleted: "delete" };
@@ -46,6 +47,7 @@ export function openRollback(scope, target) {
   /** The latest request; the answer to an earlier one is not shown. @type {{ preview?: Preview, error?: unknown }} */
   let shown = {};
   const disclosures = new Disclosures();
+  const undo = new UndoGuard();
 
   async function load() {
     /** @type {typeof shown} */
@@ -79,6 +81,7 @@ export function openRollback(scope, target) {
       html`<div class="rollback stack">
         ${"time" in target ? timeField(target.time, onTime) : html`<p>${target.description}</p>`}
         ${shown.preview ? steps(shown.preview, isFolder ? name : "", disclosures) : nothing} ${problem(shown.error)}
+        ${skippedNote(shown.preview?.Skipped)} ${undo.field()}
         ${shown.preview || shown.error ? nothing : html`<p class="loading" role="status">Loading…</p>`}
       </div>`,
     async submit(form) {
@@ -88,10 +91,13 @@ export function openRollback(scope, target) {
         const asked = { all: name ? undefined : "", "break-locks": form.has("break-locks") ? "" : undefined };
         const params = { at: preview.At, cas: preview.Index, recurse, ...asked };
         // Without `needs`, a denial shows the server's reason, which may be a probe of a deleted key.
-        const { Written, Deleted } = await write({ path, params });
+        const response = await undo.send({ path, params });
+        const { Written, Deleted } = await response.json();
+        if (reportsSnapshot(response)) showSafetySnapshot(response);
         return `Rolled back ${count(Written + Deleted, "key")}`;
       } catch (error) {
-        if (!(error instanceof ApiError && error.status === 409) || error.kind === "locked") throw error;
+        if (!(error instanceof ApiError && error.status === 409)) throw error;
+        if (error.kind === "locked" || error.kind === "no-undo") throw error;
         await load();
         throw new Error("Nothing was rolled back, because a key was changed meanwhile. Check the new preview.");
       }
@@ -118,7 +124,8 @@ function timeField(time, onChange) {
  * @param {string} folder
  * @param {Disclosures} disclosures
  */
-function steps({ At, Index, Written, Deleted, EndedLock, Changes }, folder, disclosures) {
+function steps({ At, Index, Written, Deleted, Skipped, EndedLock, Changes }, folder, disclosures) {
+  if (Changes.length === 0 && Skipped) return nothing;
   if (Changes.length === 0)
     return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
   /** @param {Step} step */
@@ -143,6 +150,10 @@ function steps({ At, Index, Written, Deleted, EndedLock, Changes }, folder, disc
     </p>
   `;
 }
+
+/** @param {number | undefined} skipped */
+const skippedNote = (skipped) =>
+  skipped ? html`<p class="notice">This skips ${count(skipped, "key")} of sessions with Behavior=delete.</p>` : nothing;
 
 /** @param {string} key */
 const lockWarning = (key) =>

@@ -316,7 +316,7 @@ public final class SnapshotOperations {
         Runnable ended = observer.started(Operation.RESTORE);
         await(writes.propose(new RestoreCommand.Begin(upload))); // the state is current now
         adopt(received, copy != null);
-        SafetySnapshot previous = savePrevious(copy, requiresUndo);
+        SafetySnapshot previous = savePrevious(caller, copy, requiresUndo);
         upload(received, upload, copy);
         ended.run();
         jump.checkClock(store.snapshot());
@@ -396,7 +396,8 @@ public final class SnapshotOperations {
 
   /// A copy of a followed cluster that replaces the previous copy loses nothing, unless it
   /// overwrites the changes of clients.
-  private SafetySnapshot savePrevious(RestoreCommand.@Nullable Copy copy, boolean requiresUndo) {
+  private SafetySnapshot savePrevious(
+      Caller caller, RestoreCommand.@Nullable Copy copy, boolean requiresUndo) {
     Snapshot state = store.snapshot();
     boolean losesNothing =
         copy != null
@@ -405,7 +406,7 @@ public final class SnapshotOperations {
     if (losesNothing) {
       return new SafetySnapshot.Empty();
     }
-    var saved = safety.before(SafetySnapshots.Cause.RESTORE, requiresUndo);
+    var saved = safety.before(SafetySnapshots.Cause.RESTORE, caller, requiresUndo);
     await(saved);
     return saved.join();
   }

@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
 import org.consulkv.state.acl.AclTables;
@@ -23,6 +26,7 @@ import org.consulkv.state.history.DeletionSize;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.restore.UploadTable;
@@ -31,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves the state before a restore, and before a delete of all keys or of more than the history is
-/// sure to keep. It saves nothing if there is nothing to lose, or if the last file has that state.
+/// Saves the state before a restore, and before a write that deletes all keys, or that deletes or
+/// replaces more than the history is sure to keep. It saves nothing if there is nothing to lose, or
+/// if the last file has that state.
 ///
 /// If no file can be saved, the operation fails only for a caller that requires the undo. Consul's
 /// clients cannot be asked, and a delete is the cure for a full disk. A server without a data
@@ -80,7 +85,10 @@ public final class SafetySnapshots {
   /// Keeps the files.
   public interface Storage {
     /// Saves the present state, and blocks until it is durable.
-    Path save(Cause cause) throws IOException;
+    ///
+    /// @param usesReserve whether it may use the half of the budget that is kept for restores and
+    ///   for callers that may write all keys
+    Path save(Cause cause, boolean usesReserve) throws IOException;
 
     /// Starts the lifetime of a file again. Returns false if it is gone.
     boolean renew(Path file);
@@ -108,33 +116,46 @@ public final class SafetySnapshots {
       return false;
     }
     Snapshot exact = state.lastExact();
-    long limit = Math.max(LARGE_DELETE_BYTES, DeletionSize.alwaysRetained(exact));
     return prefixes.stream().anyMatch(prefix -> prefix.encoded().isEmpty())
-        || DeletionSize.exceeds(exact, prefixes, limit);
+        || DeletionSize.exceeds(exact, prefixes, limit(exact));
+  }
+
+  /// Whether deleting or replacing these entries of a state needs [#before].
+  public static boolean isNeededToReplace(Stream<KvEntry> entries, Snapshot exact) {
+    return DeletionSize.exceeds(entries, limit(exact));
+  }
+
+  private static long limit(Snapshot exact) {
+    return Math.max(LARGE_DELETE_BYTES, DeletionSize.alwaysRetained(exact));
   }
 
   /// Saves the state, unless it has nothing that the operation destroys. Call it on the leader,
   /// once its state is current.
   ///
   /// @param requiresUndo whether to fail with [ErrorKind#NO_UNDO] if no file can be saved
-  public CompletableFuture<SafetySnapshot> before(Cause cause, boolean requiresUndo) {
+  public CompletableFuture<SafetySnapshot> before(
+      Cause cause, Caller caller, boolean requiresUndo) {
     if (isEmptyFor(cause, state.get())) {
       return CompletableFuture.completedFuture(new SafetySnapshot.Empty());
     }
+    boolean usesReserve =
+        cause == Cause.RESTORE || caller.has(Permission.under(Access.WRITE, Key.of("")));
     Storage files = storage;
     return files == null
         ? CompletableFuture.completedFuture(failed("it has no data directory"))
-        : CompletableFuture.supplyAsync(() -> save(cause, files, requiresUndo), executor);
+        : CompletableFuture.supplyAsync(
+            () -> save(cause, files, usesReserve, requiresUndo), executor);
   }
 
-  private SafetySnapshot save(Cause cause, Storage files, boolean requiresUndo) {
+  private SafetySnapshot save(
+      Cause cause, Storage files, boolean usesReserve, boolean requiresUndo) {
     if (isEmptyFor(cause, state.get())) { // another delete has ended while this one waited
       return new SafetySnapshot.Empty();
     }
     try {
       List<Object> versions = versions(state.get());
       if (latest == null || !latest.versions().equals(versions) || !files.renew(latest.file())) {
-        latest = new Latest(files.save(cause), versions);
+        latest = new Latest(files.save(cause, usesReserve), versions);
       }
       LOG.atWarn()
           .addKeyValue("file", latest.file())

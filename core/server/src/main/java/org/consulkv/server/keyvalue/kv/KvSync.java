@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.server.engine.error.ApiException;
@@ -15,9 +16,15 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.safety.SafetySnapshot;
+import org.consulkv.server.engine.safety.SafetySnapshots;
+import org.consulkv.server.engine.safety.WithSafetySnapshot;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvApply;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.SyncApply;
 import org.consulkv.state.kv.SyncCommand.Edit;
@@ -30,14 +37,16 @@ import org.consulkv.state.kv.SyncCommand.Edit;
 /// @param body as [SyncBody] reads it; is closed at the end
 /// @param maxValueBytes `limits.kv_max_value_size`
 /// @param breaksLocks whether it may take a lock from its holder
+/// @param requiresUndo as for [SafetySnapshots#before]
 public record KvSync(
     Key prefix,
     OptionalLong expectedIndex,
     String message,
     InputStream body,
     long maxValueBytes,
-    boolean breaksLocks)
-    implements Action<KvOutcome.Synced> {
+    boolean breaksLocks,
+    boolean requiresUndo)
+    implements Action<WithSafetySnapshot<KvOutcome.Synced>> {
   /// Needed before the body is read. Each key in it then needs its own permission.
   public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
 
@@ -60,25 +69,56 @@ public record KvSync(
   }
 
   @Override
-  public CompletableFuture<KvOutcome.Synced> run(Context context) {
+  public boolean needsCurrentState(Context context) {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<WithSafetySnapshot<KvOutcome.Synced>> run(Context context) {
     return CompletableFuture.supplyAsync(() -> runBlocking(context), context.mayBlock());
   }
 
-  private KvOutcome.Synced runBlocking(Context context) {
+  private WithSafetySnapshot<KvOutcome.Synced> runBlocking(Context context) {
     MemoryBudget.Transfer memory =
         MemoryBudget.INPUT.begin(context.caller().id(), Thread.currentThread()::interrupt);
     try {
       List<Edit> edits = SyncBody.read(body, prefix, maxValueBytes, memory);
-      // The client decides how long the upload takes, and its token may be gone by now.
-      Caller caller = context.caller().current();
-      edits.forEach(edit -> caller.require(Permission.of(Access.WRITE, edit.key())));
+      requirePermission(context, edits);
+      SafetySnapshot saved = savePrevious(context, edits);
       if (!LockProtection.isInApply(context.snapshot())) {
         requireNoLoss(context.snapshot(), edits);
       }
-      return context.capability(SyncProposer.class).commit(context, this, edits);
+      return new WithSafetySnapshot<>(
+          context.capability(SyncProposer.class).commit(context, this, edits), saved);
     } finally {
       memory.end();
     }
+  }
+
+  /// An upload or a safety snapshot may take long, and the token may be gone by then.
+  private static void requirePermission(Context context, List<Edit> edits) {
+    Caller caller = context.caller().current();
+    edits.forEach(edit -> caller.require(Permission.of(Access.WRITE, edit.key())));
+  }
+
+  private SafetySnapshot savePrevious(Context context, List<Edit> edits) {
+    Snapshot state = context.store().snapshot().lastExact();
+    Stream<KvEntry> lost =
+        edits.stream()
+            .flatMap(edit ->
+                KvApply.entry(state, edit.key()).stream()
+                    .filter(
+                        entry -> edit.deletes() || !entry.hasContent(edit.value(), edit.flags())));
+    if (!SafetySnapshots.isNeededToReplace(lost, state)) {
+      return new SafetySnapshot.Unreported();
+    }
+    SafetySnapshot saved =
+        context
+            .capability(SafetySnapshots.class)
+            .before(SafetySnapshots.Cause.DELETE, context.caller(), requiresUndo)
+            .join();
+    requirePermission(context, edits);
+    return saved;
   }
 
   /// Apply of an earlier state version would end locks and remove TTLs. The [#expectedIndex] covers

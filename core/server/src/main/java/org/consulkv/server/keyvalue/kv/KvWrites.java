@@ -21,6 +21,7 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.safety.SafetySnapshot;
 import org.consulkv.server.engine.safety.SafetySnapshots;
+import org.consulkv.server.engine.safety.WithSafetySnapshot;
 import org.consulkv.server.keyvalue.session.SessionPermissions;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
@@ -256,13 +257,7 @@ public final class KvWrites {
       if (!SafetySnapshots.isNeededToDelete(List.of(key), context.store().snapshot())) {
         return delete(context, new SafetySnapshot.Unreported());
       }
-      return context
-          .capability(SafetySnapshots.class)
-          .before(SafetySnapshots.Cause.DELETE, requiresUndo)
-          .thenCompose(saved -> {
-            context.caller().current().require(permission(context)); // saving may take long
-            return delete(context, saved);
-          });
+      return saveBefore(this, context, requiresUndo).thenCompose(saved -> delete(context, saved));
     }
 
     private CompletableFuture<SafetySnapshot> delete(Context context, SafetySnapshot saved) {
@@ -317,19 +312,21 @@ public final class KvWrites {
   ///
   /// @param unchangedSince the index of a [RollbackPreview] that must still be true; 0 for none
   /// @param breaksLocks whether it may take a lock from its holder
+  /// @param requiresUndo as for [SafetySnapshots#before]
   public record Rollback(
       Key key,
       boolean recurse,
       HistoryPoint point,
       long unchangedSince,
       String message,
-      boolean breaksLocks)
-      implements OfKey<HistoryOutcome.Restored> {
+      boolean breaksLocks,
+      boolean requiresUndo)
+      implements OfKey<WithSafetySnapshot<HistoryOutcome.Restored>> {
     private static final int MAX_ATTEMPTS = 3;
 
     @Override
     public boolean needsCurrentState(Context context) {
-      return isAhead(context.snapshot());
+      return recurse || isAhead(context.snapshot());
     }
 
     private boolean isAhead(Snapshot state) {
@@ -337,7 +334,35 @@ public final class KvWrites {
     }
 
     @Override
-    public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
+    public CompletableFuture<WithSafetySnapshot<HistoryOutcome.Restored>> run(Context context) {
+      return savePrevious(context)
+          .thenCompose(
+              saved -> restore(context).thenApply(done -> new WithSafetySnapshot<>(done, saved)));
+    }
+
+    /// It cannot destroy more than a delete of its keys, so most rollbacks need no plan here.
+    private CompletableFuture<SafetySnapshot> savePrevious(Context context) {
+      CompletableFuture<SafetySnapshot> none =
+          CompletableFuture.completedFuture(new SafetySnapshot.Unreported());
+      Snapshot state = context.store().snapshot().lastExact();
+      if (!recurse || !SafetySnapshots.isNeededToDelete(List.of(key), state)) {
+        return none;
+      }
+      return CompletableFuture.supplyAsync(
+              () -> SafetySnapshots.isNeededToReplace(plan(state).replaced(), state),
+              context.mayBlock())
+          .thenCompose(isNeeded -> isNeeded ? saveBefore(this, context, requiresUndo) : none);
+    }
+
+    private RollbackPlan plan(Snapshot state) {
+      try {
+        return RollbackPlan.of(state, key, recurse, point);
+      } catch (HistoryUnavailableException e) {
+        throw HistoryErrors.of(e.reason(), state, key, recurse);
+      }
+    }
+
+    private CompletableFuture<HistoryOutcome.Restored> restore(Context context) {
       return propose(context, MAX_ATTEMPTS)
           .thenApply(outcome ->
               switch (outcome) {
@@ -386,12 +411,7 @@ public final class KvWrites {
         Context context, HistoryCommand.Rollback command, boolean checksLocks) {
       Snapshot latest = context.store().snapshot();
       Snapshot state = latest.lastExact(); // a large rollback or sync may be running
-      RollbackPlan plan;
-      try {
-        plan = RollbackPlan.of(state, key, recurse, point);
-      } catch (HistoryUnavailableException e) {
-        throw HistoryErrors.of(e.reason(), state, key, recurse);
-      }
+      RollbackPlan plan = plan(state);
       if (isAhead(state)) {
         throw conflict();
       }
@@ -445,6 +465,17 @@ public final class KvWrites {
           .thenCompose(_ -> context.capability(Backups.class).all(context.mayBlock()))
           .thenApply(backups -> new Result(isUnknownKey, backups));
     }
+  }
+
+  private static CompletableFuture<SafetySnapshot> saveBefore(
+      OfKey<?> write, Context context, boolean requiresUndo) {
+    return context
+        .capability(SafetySnapshots.class)
+        .before(SafetySnapshots.Cause.DELETE, context.caller(), requiresUndo)
+        .thenApply(saved -> {
+          context.caller().current().require(write.permission(context)); // saving may take long
+          return saved;
+        });
   }
 
   private static Permission toBind(Context context, Binding binding) {

@@ -67,6 +67,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
   ///
   /// @param at the index whose state is restored
   /// @param index that of the compared state
+  /// @param skipped as in [RollbackPlan]
   /// @param locked the number of changed keys that a session has locked
   /// @param endedLock the first key whose lock it would take from its holder; empty for none
   public record Result(
@@ -74,6 +75,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
       long index,
       int written,
       int deleted,
+      int skipped,
       int locked,
       String endedLock,
       List<Change> changes) {
@@ -83,6 +85,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
             .field("Index")
             .field("Written")
             .field("Deleted")
+            .field("Skipped", OMIT_EMPTY)
             .field("Locked")
             .field("EndedLock", OMIT_EMPTY)
             .field("Changes", Change.JSON.list());
@@ -121,6 +124,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
             state.index(),
             plan.written(),
             plan.deleted(),
+            plan.skipped(),
             plan.locked(),
             plan.endedLock(state).map(Key::text).orElse(""),
             first(state, plan)));

@@ -125,7 +125,7 @@ public final class TxnOperations {
       }
       return context
           .capability(SafetySnapshots.class)
-          .before(SafetySnapshots.Cause.DELETE, requiresUndo)
+          .before(SafetySnapshots.Cause.DELETE, context.caller(), requiresUndo)
           .thenCompose(
               saved -> // saving may take long
               run(context, context.caller().current()).thenApply(result -> result.after(saved)));

@@ -23,6 +23,7 @@ import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.safety.WithSafetySnapshot;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvChanges;
@@ -81,7 +82,8 @@ class ReservationWaitTest {
   }
 
   private CompletableFuture<HistoryOutcome.Restored> rollBack() {
-    return node.run(new KvWrites.Rollback(TREE, true, point, 0, "", false));
+    return node.run(new KvWrites.Rollback(TREE, true, point, 0, "", false, false))
+        .thenApply(WithSafetySnapshot::result);
   }
 
   private void finish() {
@@ -108,7 +110,7 @@ class ReservationWaitTest {
     assertThat(exists(Key.of("other"), QueryOptions.DEFAULT)).isCompletedWithValue(true);
     assertThat(rollback).isNotDone();
     finish();
-    assertThat(rollback).isCompletedWithValue(new HistoryOutcome.Restored(0, KEYS));
+    assertThat(rollback).isCompletedWithValue(new HistoryOutcome.Restored(0, KEYS, 0));
   }
 
   @Test

@@ -213,7 +213,9 @@ class KvMaintenanceTest {
 
     node.server
         .gateway()
-        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0, "", false))
+        .execute(
+            Envelope.ofSystem(),
+            new KvWrites.Rollback(Key.of(""), true, point, 0, "", false, false))
         .join();
 
     node.time.advance(ttl.minusNanos(1));
