@@ -33,7 +33,6 @@
     <module>tests/testkit</module>
     <module>core/limits</module>
     <module>core/hcl</module>
-    <module>core/pki</module>
     <module>core/rpc</module>
     <module>core/state</module>
     <module>core/consensus</module>
@@ -42,29 +41,25 @@
     <module>agent/checks</module>
     <module>agent/config</module>
     <module>agent/telemetry</module>
-    <module>agent/environment</module>
-    <module>agent/membership</module>
-    <module>agent/routing</module>
-    <module>agent/registry</module>
-    <module>agent/cache</module>
+    <module>agent/cluster</module>
     <module>agent/runtime</module>
     <module>api/ui</module>
     <module>api/http</module>
     <module>api/dns</module>
     <module>sdk/protocol</module>
-    <module>tools/process</module>
-    <module>tools/watch</module>
-    <module>tools/supervisor</module>
-    <module>tools/demo</module>
-    <module>api/cli</module>
+    <module>sdk/client</module>
+    <module>cli/process</module>
+    <module>cli/watch</module>
+    <module>cli/supervisor</module>
+    <module>cli/demo</module>
+    <module>cli/commands</module>
     <module>extensions/auto-join</module>
     <module>extensions/login</module>
     <module>extensions/mesh</module>
     <module>extensions/consul-interop</module>
     <module>app</module>
-    <module>sdk/embedded</module>
-    <module>sdk/client</module>
-    <module>sdk/junit</module>
+    <module>app/embedded</module>
+    <module>app/junit</module>
     <module>sdk/grpc</module>
     <module>sdk/spring-boot-starter</module>
     <module>sdk/bom</module>
@@ -604,7 +599,7 @@
                   </sourceDirectories>
                   <importPaths>
                     <importPath>${project.basedir}/../../core/state/src/main/proto</importPath>
-                    <importPath>${project.basedir}/../../agent/routing/src/main/proto</importPath>
+                    <importPath>${project.basedir}/../../agent/cluster/src/main/proto</importPath>
                   </importPaths>
                   <javaEnabled>false</javaEnabled>
                   <fatalWarnings>true</fatalWarnings>

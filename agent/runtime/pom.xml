@@ -9,7 +9,7 @@
   </parent>
   <artifactId>consul-kv-runtime</artifactId>
   <name>consul-kv-runtime</name>
-  <description>Assembly, start, reload and stop of a server or a client agent</description>
+  <description>A server or a client agent: its local services and checks, its cache, and its assembly, start, reload and stop</description>
 
   <properties>
     <test.concurrent>true</test.concurrent>
@@ -18,19 +18,12 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-cache</artifactId>
+      <artifactId>consul-kv-cluster</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-routing</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-registry</artifactId>
+      <artifactId>consul-kv-cluster</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

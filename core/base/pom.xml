@@ -9,7 +9,7 @@
   </parent>
   <artifactId>consul-kv-base</artifactId>
   <name>consul-kv-base</name>
-  <description>What every module may use, the command line included: Go durations, addresses, durable files, PEM keys, tar archives, text files</description>
+  <description>What every module may use, the command line included: Go durations, addresses, durable files, keys and certificates, tar archives, text files</description>
 
   <!-- testkit depends on this module, so its TimeoutWatchdog is missing here. These settings show the threads, and end a hung JVM. -->
   <properties>
@@ -22,6 +22,11 @@
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+    <!-- Only for the package pki. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>

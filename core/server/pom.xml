@@ -34,11 +34,6 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-pki</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-state</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -272,7 +272,7 @@
             </configuration>
           </plugin>
           <!-- Each execution applies a file in forbidden-apis to the main code of all modules, or of those that it lists. The commands of
-               extensions, in the packages cli, follow the rules of api/cli. The goal testCheck only supplies this module's class path. -->
+               extensions, in the packages cli, follow the rules of cli/commands. The goal testCheck only supplies this module's class path. -->
           <plugin>
             <groupId>de.thetaphi</groupId>
             <artifactId>forbiddenapis</artifactId>
@@ -314,6 +314,7 @@
                   <signaturesFiles>forbidden-apis/heap-size.txt</signaturesFiles>
                   <excludes>
                     <exclude>examples/**</exclude>
+                    <exclude>**/CommandMemory.class</exclude>
                     <exclude>**/MemoryPlan.class</exclude>
                     <exclude>**/ProcessGauges.class</exclude>
                     <exclude>**/StoreCapacity.class</exclude>
@@ -373,8 +374,7 @@
                   <includes>
                     <include>core/server/target/classes/**/*.class</include>
                     <include>agent/*/target/classes/**/*.class</include>
-                    <include>api/cli/target/classes/**/*.class</include>
-                    <include>tools/*/target/classes/**/*.class</include>
+                    <include>cli/*/target/classes/**/*.class</include>
                     <include>api/http/target/classes/**/*.class</include>
                     <include>extensions/*/target/classes/**/*.class</include>
                   </includes>
@@ -413,8 +413,7 @@
                     <include>core/rpc/target/classes/**/*.class</include>
                     <include>core/server/target/classes/**/*.class</include>
                     <include>agent/*/target/classes/**/*.class</include>
-                    <include>api/cli/target/classes/**/*.class</include>
-                    <include>tools/*/target/classes/**/*.class</include>
+                    <include>cli/*/target/classes/**/*.class</include>
                     <include>api/http/target/classes/**/*.class</include>
                     <include>extensions/*/target/classes/**/*.class</include>
                     <include>app/target/classes/**/*.class</include>

@@ -27,12 +27,6 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-pki</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-client</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -18,7 +18,7 @@ public class Probe {
       require(!name.startsWith("consul.kv"), name + " has the name of its file");
       require(
           ANNOTATIONS.contains(name) || ModuleLayer.boot().findModule(name).isPresent(),
-          "sdk/embedded/module-info.java must require " + name);
+          "app/embedded/module-info.java must require " + name);
     }
     try (var agent = EmbeddedAgent.start();
         var consul = ConsulClient.of(agent.address())) {

@@ -5,9 +5,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.AliasSource;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.SeededRandomSource;

@@ -45,6 +45,7 @@ class ArchitectureTest {
             "org.consulkv.state..",
             "org.consulkv.ports..",
             "org.consulkv.base.binary",
+            "org.consulkv.base.check",
             "org.consulkv.base.collection",
             "org.consulkv.base.digest",
             "org.consulkv.base.text..",
@@ -265,17 +266,6 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  @Test
-  void toolsDoNotDependOnTheCommandLine() {
-    Path tools = Repository.ROOT.resolve("tools");
-    noClasses()
-        .that(describe("are tools", (JavaClass type) -> file(type).startsWith(tools)))
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("org.consulkv.cli..")
-        .check(CLASSES);
-  }
-
   /// Options of commands have such names too, followed by a placeholder in upper case.
   @Test
   void onlyBlockingQueryNamesTheParametersOfABlockingQuery() throws IOException {
@@ -411,7 +401,7 @@ class ArchitectureTest {
     return Repository.ROOT
         .relativize(file)
         .toString()
-        .matches("(sdk|tools|api/cli|extensions/.*/cli)/.*");
+        .matches("(sdk|cli|app/(embedded|junit)|extensions/.*/cli)/.*");
   }
 
   private static void onlyIn(String library, String... users) {

@@ -31,7 +31,7 @@ public final class DecisionByErrorText extends BugChecker
     implements BugChecker.MethodInvocationTreeMatcher {
   /// The command line is a client, which gets only text from an agent.
   private static final Pattern EXEMPT =
-      Pattern.compile("/(core|agent|app|sdk|tools|tests|api/cli)/([a-z]+/)?src/main/");
+      Pattern.compile("/(core|agent|app|sdk|cli|tests)/([a-z]+/)?src/main/");
 
   private static final Set<String> TESTS =
       Set.of(

@@ -3,14 +3,14 @@ package org.consulkv.checks.schedule;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.check.GraceOutput;
+import org.consulkv.base.check.PresenceOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.ports.GraceOutput;
-import org.consulkv.ports.PresenceOutput;
-import org.consulkv.ports.StartingOutput;
 import org.jspecify.annotations.Nullable;
 
 /// Mirrors the worst status of other checks, whenever one of them changes.

@@ -2,15 +2,15 @@ package org.consulkv.checks.schedule;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.base.check.DiscardedOutput;
+import org.consulkv.base.check.GraceOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.limits.rate.LogThrottle;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.DiscardedOutput;
-import org.consulkv.ports.GraceOutput;
 import org.consulkv.ports.LoggedOutput;
-import org.consulkv.ports.StartingOutput;
 import org.consulkv.ports.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import org.consulkv.base.check.ExpiredOutput;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
-import org.consulkv.ports.ExpiredOutput;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 

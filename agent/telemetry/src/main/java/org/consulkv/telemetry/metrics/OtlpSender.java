@@ -12,10 +12,10 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.http.HttpClients;
+import org.consulkv.base.http.RequestedPause;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Redaction;
 import org.consulkv.ports.Clock;
-import org.consulkv.protocol.http.RetryAfter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +88,7 @@ final class OtlpSender implements OtlpMetricsSender {
 
   private Outcome refused(Request metrics, HttpResponse<byte[]> response) throws IOException {
     Duration pause =
-        RetryAfter.asked(name -> response.headers().firstValue(name).orElse(""), clock.now());
+        RequestedPause.of(name -> response.headers().firstValue(name).orElse(""), clock.now());
     if (pause.isZero()) {
       throw new IOException("the collector responded with status " + response.statusCode());
     }

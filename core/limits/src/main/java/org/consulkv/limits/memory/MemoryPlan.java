@@ -27,7 +27,6 @@ public final class MemoryPlan {
   private static final int VIEW_HISTORY_LOAN_DIVISOR = 32;
 
   private static final int REPLACED_ROWS_LOAN_DIVISOR = 8;
-  private static final int COMMAND_DATA_DIVISOR = 3;
 
   private final long heapBytes;
   private final AtomicInteger servers = new AtomicInteger();
@@ -107,12 +106,6 @@ public final class MemoryPlan {
   public long stateBytes(boolean alone) {
     long all = alone ? wholeStateBytes() - lentBytes() : wholeStateBytes() * 2 / 3;
     return all / Math.max(1, servers.get());
-  }
-
-  /// The memory for each of the two copies of data that a command such as `consul kv sync`
-  /// compares.
-  public long commandDataBytes() {
-    return heapBytes / COMMAND_DATA_DIVISOR;
   }
 
   private long wholeStateBytes() {

@@ -1,7 +1,7 @@
 package org.consulkv.state.activity;
 
-import org.consulkv.ports.GraceOutput;
-import org.consulkv.ports.StartingOutput;
+import org.consulkv.base.check.GraceOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.StatusHistory;
 

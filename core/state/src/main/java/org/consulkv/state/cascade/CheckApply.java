@@ -2,8 +2,8 @@ package org.consulkv.state.cascade;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.ports.StartingOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.state.Command;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.ports.StartingOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.state.Command;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.activity.Activity;

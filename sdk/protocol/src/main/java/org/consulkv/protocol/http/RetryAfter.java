@@ -38,15 +38,6 @@ public final class RetryAfter {
     return isRefusal ? parse(header, Instant.now()) : Duration.ZERO;
   }
 
-  /// Returns the pause that any server asks for; zero without the header. A date is compared with
-  /// that of the response, because the server's clock may differ.
-  public static Duration asked(UnaryOperator<String> headers, Instant now) {
-    String header = headers.apply("Retry-After");
-    return header.isEmpty()
-        ? Duration.ZERO
-        : parse(header, date(headers.apply("Date")).orElse(now));
-  }
-
   /// The header has seconds or a date.
   private static Duration parse(String text, Instant now) {
     long seconds =

@@ -1,7 +1,7 @@
 package org.consulkv.server.discovery.checks;
 
 import java.time.Duration;
-import org.consulkv.ports.PresenceOutput;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.Check;

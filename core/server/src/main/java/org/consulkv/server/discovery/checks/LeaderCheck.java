@@ -2,7 +2,7 @@ package org.consulkv.server.discovery.checks;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.ports.ExpiredOutput;
+import org.consulkv.base.check.ExpiredOutput;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateView;

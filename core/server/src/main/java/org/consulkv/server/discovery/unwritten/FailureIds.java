@@ -6,9 +6,9 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.catalog.Check;
 
 /// The format in which an agent names its unwritten failures in gossip.

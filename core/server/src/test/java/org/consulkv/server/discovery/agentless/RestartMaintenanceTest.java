@@ -4,7 +4,7 @@ import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.RestartReason;
+import org.consulkv.base.check.RestartReason;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.ports.PresenceOutput;
+import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.peer.FailureGossip;

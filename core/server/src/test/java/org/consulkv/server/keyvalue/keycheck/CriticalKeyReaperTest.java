@@ -12,7 +12,7 @@ import static org.consulkv.state.catalog.Check.WARNING;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.ports.GraceOutput;
+import org.consulkv.base.check.GraceOutput;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.checks.Beat;

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.consulkv.ports.StartingOutput;
+import org.consulkv.base.check.StartingOutput;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Signal;
 import org.consulkv.protocol.http.ClientError;
