@@ -1,5 +1,6 @@
 package org.consulkv.architecture;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,16 +21,47 @@ class ModuleDependenciesTest {
   private static final Pattern REQUIRED = Pattern.compile("requires org\\.consulkv\\.(\\w+);");
   private static final Pattern CHECKED_CLASSES = Pattern.compile("<include>([^*<]+)/\\*");
 
-  /// The rule covers every scope, and dependencies through other modules such as `testkit`.
+  /// What the modules of each top folder may use, besides each other. The columns that serve and
+  /// that call meet only at the top and in `core/base`.
+  private static final Map<String, List<String>> BELOW =
+      Map.of(
+          "core", List.of(),
+          "agent", List.of("core"),
+          "api", List.of("agent", "core"),
+          "sdk", List.of(),
+          "cli", List.of("sdk/protocol", "core/base"),
+          "extensions", List.of("api", "agent", "core", "cli", "sdk/protocol"),
+          "app", List.of("extensions", "api", "agent", "core", "cli", "sdk"));
+
   @Test
-  void coreAgentApiAndToolsDependOnNoExtension() {
-    assertThat(
-            Repository.projects().filter(module -> isIn(module, "core", "agent", "api", "tools")))
+  void noDependencyPointsUpwardsOrIntoTheOtherColumn() {
+    assertThat(productModules())
         .isNotEmpty()
         .allSatisfy(module ->
-            assertThat(extensionsBelow(module))
-                .as("extensions that %s depends on", Repository.ROOT.relativize(module))
-                .isEmpty());
+            assertThat(Pom.of(module).mainDependencies())
+                .as("modules that %s uses", Repository.ROOT.relativize(module))
+                .allMatch(other -> mayUse(module, other)));
+  }
+
+  /// Tests also get `testkit`, and those of the libraries for Java programs a real agent.
+  @Test
+  void testsKeepTheLayoutToo() {
+    assertThat(productModules())
+        .isNotEmpty()
+        .allSatisfy(module ->
+            assertThat(Pom.of(module).dependencies())
+                .as("modules that the tests of %s use", Repository.ROOT.relativize(module))
+                .allMatch(other ->
+                    mayUse(module, other)
+                        || isIn(other, "tests/testkit")
+                        || (isIn(module, "sdk") && isIn(other, "app/embedded", "app/junit"))));
+  }
+
+  /// Every module's tests use it, so it must not bring them another column.
+  @Test
+  void testkitUsesOnlyTheLowestModules() {
+    assertThat(modulesBelow(Repository.module("testkit")))
+        .containsExactly(Repository.module("base"), Repository.module("ports"));
   }
 
   @Test
@@ -58,8 +91,7 @@ class ModuleDependenciesTest {
   void theProtocolsAreExportedToTheClientAlone() throws IOException {
     Path protocol = Repository.module("protocol");
     String descriptor = Files.readString(protocol.resolve("module-info.java"));
-    // The exporter for OTLP is a client too, and reads Retry-After.
-    assertThat(descriptor.replaceAll("\\s+", " ").replaceFirst(", org.consulkv.telemetry;", ";"))
+    assertThat(descriptor.replaceAll("\\s+", " "))
         .contains(
             Repository.filesUnder(protocol.resolve("src/main"), "package-info.java")
                 .map(file -> file.getName(file.getNameCount() - 2))
@@ -74,6 +106,20 @@ class ModuleDependenciesTest {
     assertThat(CHECKED_CLASSES.matcher(pom).results().map(directory -> directory.group(1)))
         .isNotEmpty()
         .allSatisfy(directory -> assertThat(Repository.ROOT.resolve(directory)).isDirectory());
+  }
+
+  private static Stream<Path> productModules() {
+    return Repository.projects()
+        .filter(module -> !module.equals(Repository.ROOT) && !isIn(module, "tests"));
+  }
+
+  /// The bill of materials only lists the versions of all libraries.
+  private static boolean mayUse(Path module, Path other) {
+    String folder = Repository.ROOT.relativize(module).getName(0).toString();
+    List<String> below = requireNonNull(BELOW.get(folder), folder + " is not in the layout");
+    return module.endsWith("bom")
+        || isIn(other, folder)
+        || isIn(other, below.toArray(String[]::new));
   }
 
   private static List<Path> extensionsBelow(Path module) {

@@ -35,6 +35,11 @@ record Pom(String artifactId, String text) {
     return modulesIn(dependency -> true);
   }
 
+  /// The directories of the modules that its main code depends on directly.
+  List<Path> mainDependencies() {
+    return modulesIn(dependency -> !dependency.contains("<scope>test</scope>"));
+  }
+
   /// The directories of the modules whose test fixtures it uses.
   List<Path> testJars() {
     return modulesIn(dependency -> dependency.contains("<type>test-jar</type>"));
