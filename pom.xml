@@ -91,7 +91,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <nimbus.version>10.11.2</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.1</ratis.version>
     <re2j.version>1.9</re2j.version>
@@ -100,6 +100,7 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud.version>5.1.1</spring-cloud.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -159,6 +160,24 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- BoringSSL has releases between those of Netty. The classes and the native libraries must have the same version. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-classes</artifactId>
+        <version>${tcnative.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

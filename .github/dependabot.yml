@@ -35,7 +35,7 @@ updates:
         patterns: ["*"]
         update-types: [minor, patch]
     ignore:
-      # Only for type checks, so they have the versions of the WebJars in api/ui/pom.xml.
+      # Only for type checks, so they have the versions in api/ui/pom.xml.
       - { dependency-name: lit }
       - { dependency-name: uplot }
 

@@ -11,12 +11,13 @@
   <name>consul-kv-ui</name>
   <description>The files of the web interface</description>
 
-  <!-- Transitive dependencies are excluded because WebJars declare them as version ranges. -->
+  <!-- Packages of npm, from whichever of mvnpm and WebJars has the later release in Maven Central. Transitive dependencies are excluded
+       because both declare them as version ranges. -->
   <dependencies>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
+      <groupId>org.mvnpm</groupId>
       <artifactId>lit</artifactId>
-      <version>3.3.2</version>
+      <version>3.3.3</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -26,9 +27,9 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
+      <groupId>org.mvnpm</groupId>
       <artifactId>lit-html</artifactId>
-      <version>3.3.2</version>
+      <version>3.3.3</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -38,7 +39,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
+      <groupId>org.mvnpm</groupId>
       <artifactId>lit-element</artifactId>
       <version>4.2.2</version>
       <scope>provided</scope>
@@ -50,8 +51,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>lit__reactive-element</artifactId>
+      <groupId>org.mvnpm.at.lit</groupId>
+      <artifactId>reactive-element</artifactId>
       <version>2.1.2</version>
       <scope>provided</scope>
       <exclusions>
@@ -89,7 +90,7 @@
 
   <build>
     <plugins>
-      <!-- Copies the files that the interface uses out of the WebJars, so the agent opens one jar instead of seven. -->
+      <!-- Copies the files that the interface uses out of these jars, so the agent opens one jar instead of seven. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -101,7 +102,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeGroupIds>org.webjars.npm</includeGroupIds>
+              <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
               <includes>
                 **/LICENSE,**/lit/*/index.js,**/lit-html.js,**/is-server.js,**/directive.js,**/directive-helpers.js,
                 **/directives/repeat.js,**/directives/live.js,**/lit-element.js,
@@ -110,7 +111,7 @@
               <excludes>**/development/**,**/node/**</excludes>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  <pattern>^META-INF/resources/webjars/([^/]+)/[^/]+/</pattern>
+                  <pattern>^META-INF/resources/(?:_static|webjars)/([^/]+)/[^/]+/</pattern>
                   <replacement>$1/</replacement>
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
               </fileMappers>

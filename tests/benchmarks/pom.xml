@@ -13,7 +13,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <!-- The version with which docs/internals/benchmarks.md compares. Measure again when you change it. -->
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
   </properties>
 
   <dependencies>
@@ -141,17 +141,17 @@
                 <artifactItem>
                   <groupId>io.dropwizard.metrics</groupId>
                   <artifactId>metrics-core</artifactId>
-                  <version>4.1.12.1</version>
+                  <version>4.2.40</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.xerial.snappy</groupId>
                   <artifactId>snappy-java</artifactId>
-                  <version>1.1.10.5</version>
+                  <version>1.1.10.13</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>commons-io</groupId>
                   <artifactId>commons-io</artifactId>
-                  <version>2.17.0</version>
+                  <version>2.22.0</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/zookeeper</outputDirectory>

@@ -12,16 +12,18 @@ import org.junit.jupiter.api.Test;
 
 /// Keeps the bill of materials of the web interface equal to the libraries that the build copies.
 class BillOfMaterialsTest {
-  private static final Pattern WEBJAR =
-      Pattern.compile("(?s)<groupId>org.webjars.*?<artifactId>(.+?)<.*?<version>(.+?)<");
+  private static final Pattern NPM_PACKAGE =
+      Pattern.compile(
+          "<groupId>org.(?:webjars.npm|mvnpm)(.*)<.*\\s+<artifactId>(.+)<.*\\s+<version>(.+)<");
 
   @Test
   void listsEveryLibraryOfTheWebInterfaceByItsNpmName() throws Exception {
     List<String> packages =
-        WEBJAR
+        NPM_PACKAGE
             .matcher(Files.readString(Path.of("../api/ui/pom.xml")))
             .results()
-            .map(jar -> jar.group(1).replaceFirst("(.+)__", "@$1/") + "@" + jar.group(2))
+            .map(jar ->
+                jar.group(1).replaceFirst(".at.(.+)", "@$1/") + jar.group(2) + "@" + jar.group(3))
             .toList();
     Object bill = JsonReader.read(Files.readAllBytes(Path.of("src/dist/share/sbom-ui.cdx.json")));
     List<JsonObject> components =
