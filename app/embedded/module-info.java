@@ -30,7 +30,7 @@ module org.consulkv.embedded {
   requires org.consulkv.state;
   requires org.consulkv.telemetry;
   requires org.consulkv.ui;
-  requires com.fasterxml.jackson.databind;
+  requires tools.jackson.databind;
   requires com.google.protobuf;
   requires com.nimbusds.jose.jwt;
   requires io.netty.codec.compression;

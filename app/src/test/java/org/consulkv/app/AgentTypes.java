@@ -3,10 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,6 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The types of `agent-types.txt` as one release of Consul has them. Bytes are texts in its trees.
 ///
@@ -92,7 +92,7 @@ final class AgentTypes {
               path,
               zero(name).isNumber()
                   ? NODES.numberNode(1)
-                  : zero(name).isBoolean() ? NODES.booleanNode(true) : NODES.textNode("x"));
+                  : zero(name).isBoolean() ? NODES.booleanNode(true) : NODES.stringNode("x"));
       case Nilable(Type inner) -> values.putAll(withSingleFields(inner, path));
       case ListOf(Type element) ->
           withSingleFields(element, path)
@@ -144,7 +144,7 @@ final class AgentTypes {
 
   private static JsonNode zero(String scalar) {
     return switch (scalar) {
-      case "str" -> NODES.textNode("");
+      case "str" -> NODES.stringNode("");
       case "bool" -> NODES.booleanNode(false);
       case "bytes", "time", "any" -> NODES.nullNode();
       default -> NODES.numberNode(0);
@@ -155,7 +155,7 @@ final class AgentTypes {
     boolean fits =
         switch (name) {
           case "any" -> true;
-          case "bytes", "time" -> value.isNull() || value.isTextual();
+          case "bytes", "time" -> value.isNull() || value.isString();
           default -> value.getNodeType() == zero(name).getNodeType();
         };
     assertThat(fits).as("%s is %s: %s", path, name, value).isTrue();
@@ -167,7 +167,7 @@ final class AgentTypes {
     }
     return name.startsWith("f")
         ? NODES.numberNode(value.doubleValue())
-        : NODES.numberNode(value.longValue());
+        : NODES.numberNode(value.numberValue().longValue());
   }
 
   private static JsonNode withRealNumbers(JsonNode value) {
@@ -198,10 +198,10 @@ final class AgentTypes {
     } else if (value.isArray()) {
       out.array(value.size());
       value.forEach(each -> write(part(type, ""), each, out));
-    } else if (value.isTextual()) {
-      out.text(value.textValue());
+    } else if (value.isString()) {
+      out.text(value.stringValue());
     } else if (value.isIntegralNumber()) {
-      out.integer(value.longValue());
+      out.integer(value.numberValue().longValue());
     } else if (value.isNumber()) {
       out.real(value.doubleValue());
     } else if (value.isBoolean()) {

@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.consulkv.server.format.json.JsonDecodeException;
@@ -13,6 +12,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Agentless instances and the sessions of their node in snapshots of both formats.
 @Timeout(120)
@@ -53,13 +53,13 @@ class AgentlessSnapshotTest {
 
   /// Returns the session that holds the lock.
   private static String lock(TestAgent agent, String key, String session) {
-    String id = ConsulCaller.json(put(agent, "session/create", session)).path("ID").asText();
+    String id = ConsulCaller.json(put(agent, "session/create", session)).path("ID").asString();
     assertThat(put(agent, "kv/" + key + "?acquire=" + id, "value")).contains("true");
     return id;
   }
 
   private static String status(TestAgent agent, String service) {
-    return get(agent, "health/checks/" + service).at("/0/Status").asText();
+    return get(agent, "health/checks/" + service).at("/0/Status").asString();
   }
 
   @Test
@@ -96,9 +96,9 @@ class AgentlessSnapshotTest {
       assertThat(target.put("/v1/agent/check/pass/service:replaced?agentless", ""))
           .startsWith("404");
       assertThat(status(target, "beating")).isEqualTo("passing");
-      assertThat(get(target, "kv/leader").at("/0/Session").asText()).isNotEmpty();
+      assertThat(get(target, "kv/leader").at("/0/Session").asString()).isNotEmpty();
       put(target, "agent/check/fail/service:beating?agentless", "");
-      assertThat(get(target, "kv/leader").at("/0/Session").asText()).isEmpty();
+      assertThat(get(target, "kv/leader").at("/0/Session").asString()).isEmpty();
     }
   }
 
@@ -126,10 +126,10 @@ class AgentlessSnapshotTest {
           .containsPattern("\"Key\":\"deleted\".*\"Type\":\"Tombstone\"");
 
       assertThat(agent.consul("snapshot", "restore", file)).contains("Restored");
-      assertThat(get(agent, "catalog/service/web").findValuesAsText("Node")).containsExactly("n");
-      assertThat(get(agent, "kv/?recurse").findValuesAsText("Key"))
+      assertThat(get(agent, "catalog/service/web").findValuesAsString("Node")).containsExactly("n");
+      assertThat(get(agent, "kv/?recurse").findValuesAsString("Key"))
           .containsExactly("kept", "released");
-      assertThat(get(agent, "kv/?recurse").findValuesAsText("Session")).containsExactly(kept);
+      assertThat(get(agent, "kv/?recurse").findValuesAsString("Session")).containsExactly(kept);
       assertThat(get(agent, "kv/released").at("/0/ModifyIndex").asLong())
           .isGreaterThan(lockedIndex);
       register(agent, "web", "'TTL':'1h'");

@@ -3,8 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Streams of the changes of a service that a client agent serves from its view.
 @Timeout(60)
@@ -97,7 +97,7 @@ class ClientServiceStreamTest {
 
     JsonNode next() throws IOException {
       JsonNode event = JSON.readTree(lines.readLine());
-      lastId = event.path("ID").asText();
+      lastId = event.path("ID").asString();
       return event;
     }
 
@@ -106,8 +106,8 @@ class ClientServiceStreamTest {
       List<String> events = new ArrayList<>();
       do {
         JsonNode event = next();
-        if (!event.path("Type").asText().equals("heartbeat")) {
-          events.add((event.path("Type").asText() + " " + event.path("Node").asText()).strip());
+        if (!event.path("Type").asString().equals("heartbeat")) {
+          events.add((event.path("Type").asString() + " " + event.path("Node").asString()).strip());
         }
       } while (events.isEmpty() || lastId.equals("0"));
       return String.join(", ", events);
@@ -148,7 +148,7 @@ class ClientServiceStreamTest {
     first.group();
 
     var second = new Events(client, ROOT, "passing", first.lastId);
-    assertThat(second.next().path("Type").asText()).isEqualTo("heartbeat");
+    assertThat(second.next().path("Type").asString()).isEqualTo("heartbeat");
     register("c", "passing");
 
     assertThat(second.group()).isEqualTo("put c");
@@ -197,7 +197,7 @@ class ClientServiceStreamTest {
 
   @Test
   void resetsWhenThePermissionsChangeAndEndsWithTheToken() throws IOException {
-    String policy = JSON.readTree(put("acl/policy", policy("a"))).path("ID").asText();
+    String policy = JSON.readTree(put("acl/policy", policy("a"))).path("ID").asString();
     String token = put("acl/token", "{'SecretID':'" + READER + "','Policies':[{'Name':'reader'}]}");
     List<Events> streams =
         List.of(new Events(server, READER, "", "0"), new Events(client, READER, "", "0"));
@@ -212,7 +212,7 @@ class ClientServiceStreamTest {
     expect(streams, "reset, put b, sync");
     assertThat(client.get(poll)).as("a wait that begins after the change").contains("reset");
 
-    String accessor = JSON.readTree(token).path("AccessorID").asText();
+    String accessor = JSON.readTree(token).path("AccessorID").asString();
     server.answer("DELETE", "/v1/acl/token/" + accessor + "?token=" + ROOT, "");
     expect(streams, "error");
   }

@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Moves the certificate authority between a real server of HashiCorp Consul and ours.
 @Timeout(180)
@@ -56,17 +56,17 @@ class ConsulAuthorityTest {
   }
 
   private static void verify(JsonNode leaf, JsonNode roots) throws GeneralSecurityException {
-    var pem = new ByteArrayInputStream(leaf.path("CertPEM").asText().getBytes(UTF_8));
+    var pem = new ByteArrayInputStream(leaf.path("CertPEM").asString().getBytes(UTF_8));
     X509Certificate[] chain =
         CertificateFactory.getInstance("X.509").generateCertificates(pem).stream()
             .map(X509Certificate.class::cast)
             .toArray(X509Certificate[]::new);
     for (JsonNode root : roots.path("Roots")) {
-      new CertificateVerifier(List.of(Issuer.parse(root.path("RootCert").asText())))
+      new CertificateVerifier(List.of(Issuer.parse(root.path("RootCert").asString())))
           .checkClientTrusted(chain, "");
     }
-    assertThat(leaf.path("ServiceURI").asText())
-        .startsWith("spiffe://" + roots.path("TrustDomain").asText() + "/");
+    assertThat(leaf.path("ServiceURI").asString())
+        .startsWith("spiffe://" + roots.path("TrustDomain").asString() + "/");
   }
 
   private static void copy(String from, String query, String to) throws IOException {
@@ -158,7 +158,7 @@ class ConsulAuthorityTest {
 
         rotate(ours, "ec", 384);
         JsonNode rotated = json(() -> ours.get(ROOTS));
-        String root = rotated.path("Roots").path(0).path("RootCert").asText();
+        String root = rotated.path("Roots").path(0).path("RootCert").asString();
         int otherHttps = FreePort.next();
         try (var started = client("started", pool, "" + ours.serverPort, otherHttps)) {
           Await.until(() -> started.put("/v1/kv/started", "1").equals("200 true"));
@@ -193,8 +193,8 @@ class ConsulAuthorityTest {
       verify(json(() -> consul.get(LEAF + "db")), rotated);
       consul.restart(); // A new leader compares its provider with the stored root.
       verify(json(() -> consul.get(LEAF + "api")), rotated);
-      assertThat(roots(consul).findValuesAsText("ID"))
-          .containsExactlyInAnyOrderElementsOf(rotated.findValuesAsText("ID"))
+      assertThat(roots(consul).findValuesAsString("ID"))
+          .containsExactlyInAnyOrderElementsOf(rotated.findValuesAsString("ID"))
           .hasSize(2);
       assertThat(roots(consul).path("ActiveRootID")).isEqualTo(rotated.path("ActiveRootID"));
     }

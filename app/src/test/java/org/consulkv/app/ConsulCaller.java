@@ -1,7 +1,5 @@
 package org.consulkv.app;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +15,8 @@ import org.consulkv.interop.rpc.wire.Shapes;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// Calls the methods for Consul's client agents on a server. Only [ImitatedPool] uses a connection.
 ///

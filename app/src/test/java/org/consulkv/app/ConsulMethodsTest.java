@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.consulkv.app.ConsulCaller.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The rules on which Consul's client agents rely, beyond the shapes of the replies.
 @Timeout(60)
@@ -57,7 +57,7 @@ class ConsulMethodsTest {
 
   private JsonNode asRoot(String method, String fields) {
     JsonNode reply = caller.call(method, "{'Token':'root'," + fields + "}");
-    assertThat(reply.path("Error").asText()).isEmpty();
+    assertThat(reply.path("Error").asString()).isEmpty();
     return reply;
   }
 
@@ -70,7 +70,7 @@ class ConsulMethodsTest {
   @Test
   void takesAnEmptyTokenAsTheAnonymousOneAndNotAsTheServersDefault() {
     assertThat(server.get("/v1/kv/missing")).startsWith("404");
-    assertThat(caller.call("KVS.Get", "{'Key':'YQ=='}").path("Error").asText())
+    assertThat(caller.call("KVS.Get", "{'Key':'YQ=='}").path("Error").asString())
         .startsWith("Permission denied");
   }
 
@@ -113,9 +113,9 @@ class ConsulMethodsTest {
   void changesTheHashOfAResolvedPolicyWithItsRulesEvenIfTheirTextMovesToTheDescription() {
     String rules = "operator = \\\"read\\\"";
     JsonNode token = token("moved", rules);
-    String id = token.at("/Policies/0/ID").asText();
+    String id = token.at("/Policies/0/ID").asString();
     String resolve =
-        "{'Token':'" + token.path("SecretID").asText() + "','PolicyIDs':['" + id + "']}";
+        "{'Token':'" + token.path("SecretID").asString() + "','PolicyIDs':['" + id + "']}";
     JsonNode before = caller.call("ACL.PolicyResolve", resolve).at("/Policies/0");
 
     asRoot(
@@ -123,22 +123,24 @@ class ConsulMethodsTest {
         "'Policy':{'ID':'" + id + "','Name':'moved','Description':'" + rules + "'}");
 
     JsonNode after = caller.call("ACL.PolicyResolve", resolve).at("/Policies/0");
-    assertThat(after.path("Hash").asText()).isNotEmpty().isNotEqualTo(before.path("Hash").asText());
+    assertThat(after.path("Hash").asString())
+        .isNotEmpty()
+        .isNotEqualTo(before.path("Hash").asString());
     assertThat(after.path("ModifyIndex").asLong())
         .isGreaterThan(before.path("ModifyIndex").asLong());
   }
 
   @Test
   void resolvesOnlyThePoliciesOfTheCallersOwnToken() {
-    String secret = token("own", "").path("SecretID").asText();
-    String other = token("other", "").at("/Policies/0/ID").asText();
+    String secret = token("own", "").path("SecretID").asString();
+    String other = token("other", "").at("/Policies/0/ID").asString();
 
     assertThat(
             caller
                 .call(
                     "ACL.PolicyResolve", "{'Token':'" + secret + "','PolicyIDs':['" + other + "']}")
                 .path("Error")
-                .asText())
+                .asString())
         .startsWith("Permission denied");
   }
 
@@ -160,7 +162,7 @@ class ConsulMethodsTest {
 
     assertThat(server.get("/v1/kv/abc?token=old")).startsWith("404");
     assertThat(server.get("/v1/kv/b?token=old")).startsWith("403");
-    assertThat(caller.call("ACL.List", "{'Token':'old'}").path("Error").asText())
+    assertThat(caller.call("ACL.List", "{'Token':'old'}").path("Error").asString())
         .startsWith("Permission denied");
     asRoot("ACL.Apply", "'Op':'delete','ACL':{'ID':'old'}");
     assertThat(server.get("/v1/kv/abc?token=old")).startsWith("403");
@@ -170,7 +172,7 @@ class ConsulMethodsTest {
   @ValueSource(strings = {"No cluster leader", "ACL support disabled", "stream closed", "x: EOF"})
   void neverRepeatsAPhraseThatSteersTheAgent(String phrase) {
     String error =
-        caller.call("KVS.Apply", "{'Token':'root','Op':'" + phrase + "'}").path("Error").asText();
+        caller.call("KVS.Apply", "{'Token':'root','Op':'" + phrase + "'}").path("Error").asString();
 
     assertThat(error).startsWith("unknown Op").doesNotContain(phrase);
   }
@@ -185,7 +187,7 @@ class ConsulMethodsTest {
     assertThat(
             asRoot("Health.ServiceNodes", "'ServiceName':'" + name + "'")
                 .at("/Nodes/0/Service/Service")
-                .asText())
+                .asString())
         .isEqualTo(name);
   }
 
@@ -200,7 +202,7 @@ class ConsulMethodsTest {
   void changesAValueThatDirectsAProbeOnlyWithThePermissionToBind() {
     assertThat(server.put("/v1/kv/p?tcp=%7Bvalue%7D", "h:1")).isEqualTo("200 true");
     JsonNode writer = token("writer", "key \\\"p\\\" { policy = \\\"write\\\" }");
-    String token = "{'Token':'" + writer.path("SecretID").asText() + "',";
+    String token = "{'Token':'" + writer.path("SecretID").asString() + "',";
     String entry = "'DirEnt':{'Key':'cA==','Value':'aDoy'}";
     String operation = "{'KV':{'Verb':'set','DirEnt':{'Key':'p','Value':'aDoy'}}}";
 
@@ -218,9 +220,10 @@ class ConsulMethodsTest {
   void keepsAllBitsOfFlags() {
     asRoot("KVS.Apply", "'Op':'set','DirEnt':{'Key':'Zg==','Flags':18446744073709551615}");
 
-    assertThat(json(server.get("/v1/kv/f").substring(4)).at("/0/Flags").asText())
+    assertThat(json(server.get("/v1/kv/f").substring(4)).at("/0/Flags").asString())
         .isEqualTo("18446744073709551615");
-    assertThat(asRoot("KVS.Get", "'Key':'Zg=='").at("/Entries/0/Flags").asLong()).isEqualTo(-1);
+    assertThat(asRoot("KVS.Get", "'Key':'Zg=='").at("/Entries/0/Flags").numberValue().longValue())
+        .isEqualTo(-1);
   }
 
   @Test
@@ -239,7 +242,7 @@ class ConsulMethodsTest {
     Await.until(() -> own.waitingQueries() == before + 1);
     server.put("/v1/kv/w", "x".repeat(100_000));
 
-    assertThat(WireDecoder.decode(Shape.Scalar.ANY, kept.join()).at("/Entries/0/Value").asText())
+    assertThat(WireDecoder.decode(Shape.Scalar.ANY, kept.join()).at("/Entries/0/Value").asString())
         .hasSize(100_000);
   }
 
@@ -257,7 +260,7 @@ class ConsulMethodsTest {
     server.put(
         "/v1/config", "{\"Kind\":\"service-defaults\",\"Name\":\"up\",\"Protocol\":\"http\"}");
     String secret =
-        token("proxy", "service \\\"own\\\" { policy = \\\"read\\\" }").path("SecretID").asText();
+        token("proxy", "service \\\"own\\\" { policy = \\\"read\\\" }").path("SecretID").asString();
 
     assertThat(resolved(secret, "'Upstreams':['up','none']").path("UpstreamConfigs"))
         .isEqualTo(json("{'up':{'protocol':'http'}}"));
@@ -313,18 +316,18 @@ class ConsulMethodsTest {
             + " passing'";
 
     assertThat(asRoot("Health.ServiceNodes", request).path("Nodes"))
-        .extracting(instance -> instance.at("/Node/Node").asText())
+        .extracting(instance -> instance.at("/Node/Node").asString())
         .containsExactly("none", "warning");
     assertThat(
             asRoot("Health.ServiceNodes", "'ServiceName':'mixed','HealthFilterType':2")
                 .path("Nodes"))
-        .extracting(instance -> instance.at("/Node/Node").asText())
+        .extracting(instance -> instance.at("/Node/Node").asString())
         .containsExactlyInAnyOrder("none", "passing");
     assertThat(
             caller
                 .call("Health.ServiceNodes", "{'ServiceName':'mixed','HealthFilterType':3}")
                 .path("Error")
-                .asText())
+                .asString())
         .contains("HealthFilterType");
   }
 
@@ -338,7 +341,7 @@ class ConsulMethodsTest {
     }
     String request = "{'Token':'root','Name':'guarded'}";
 
-    assertThat(caller.call("DiscoveryChain.Get", request).path("Error").asText())
+    assertThat(caller.call("DiscoveryChain.Get", request).path("Error").asString())
         .contains("ChangesHeaders");
     assertThat(
             new ImitatedAgent(server, 10, "root")
@@ -370,7 +373,7 @@ class ConsulMethodsTest {
     String value = Base64.getEncoder().encodeToString(new byte[512 * 1024 + 1]);
     String request = "{'Token':'root','Op':'set','DirEnt':{'Key':'Ymln','Value':'" + value + "'}}";
 
-    assertThat(caller.call("KVS.Apply", request).path("Error").asText()).contains("too large");
+    assertThat(caller.call("KVS.Apply", request).path("Error").asString()).contains("too large");
   }
 
   /// A read is repeated after a lost answer.
@@ -378,14 +381,14 @@ class ConsulMethodsTest {
   void refusesAWriteInAReadOnlyTransaction() {
     String request = "{'Token':'root','Ops':[{'KV':{'Verb':'set','DirEnt':{'Key':'txn'}}}]}";
 
-    assertThat(caller.call("Txn.Read", request).path("Error").asText())
+    assertThat(caller.call("Txn.Read", request).path("Error").asString())
         .contains("cannot contain writes");
   }
 
   @Test
   void endsTheWaitForATokenWhenItIsDeleted() {
     JsonNode token = token("deleted", "");
-    String read = "{'TokenIDType':'secret','TokenID':'" + token.path("SecretID").asText() + "'";
+    String read = "{'TokenIDType':'secret','TokenID':'" + token.path("SecretID").asString() + "'";
     long index = caller.call("ACL.TokenRead", read + "}").path("Index").asLong();
     Server state = server.agent.server().orElseThrow();
     int before = state.waitingQueries();
@@ -396,7 +399,7 @@ class ConsulMethodsTest {
                 "ACL.TokenRead", read + ",'MinQueryIndex':" + (index + 1000) + "}"));
     Await.until(() -> state.waitingQueries() == before + 1);
 
-    asRoot("ACL.TokenDelete", "'TokenID':'" + token.path("AccessorID").asText() + "'");
+    asRoot("ACL.TokenDelete", "'TokenID':'" + token.path("AccessorID").asString() + "'");
 
     assertThat(WireDecoder.decode(Shape.Scalar.ANY, waiting.join()).path("Token").isNull())
         .isTrue();
@@ -408,7 +411,8 @@ class ConsulMethodsTest {
         "'AuthMethod':{'Name':'again','Type':'jwt','Description':'%s','Config':{'JWKSURL':'https://localhost/keys'}}";
     asRoot("ACL.AuthMethodSet", method.formatted("first"));
 
-    assertThat(asRoot("ACL.AuthMethodSet", method.formatted("second")).path("Description").asText())
+    assertThat(
+            asRoot("ACL.AuthMethodSet", method.formatted("second")).path("Description").asString())
         .isEqualTo("second");
   }
 }

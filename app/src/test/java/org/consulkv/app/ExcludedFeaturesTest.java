@@ -6,7 +6,6 @@ import static org.consulkv.app.NewerSidecarsTest.PEERING;
 import static org.consulkv.app.NewerSidecarsTest.bundlesOf;
 import static org.consulkv.app.NewerSidecarsTest.wrapped;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /// The calls through which the proxies of Consul's agents watch features that consul-kv excludes.
 @Timeout(60)
@@ -64,19 +64,19 @@ class ExcludedFeaturesTest {
     watches.forEach((method, fields) -> {
       JsonNode reply = agent.call(method, "{" + fields + "}");
       JsonNode result = reply.path(reply.has("Nodes") ? "Nodes" : "Services");
-      assertThat(result.isContainerNode() && result.isEmpty()).as("%s", reply).isTrue();
+      assertThat(result.isContainer() && result.isEmpty()).as("%s", reply).isTrue();
       assertBlocks(agent, method, fields, reply);
     });
     for (String kind : List.of("mesh", "exported-services")) {
       String fields = "'Kind':'%1$s','Name':'%1$s'".formatted(kind);
       List<JsonNode> reply = wrapped(agent, "ConfigEntry.Get", "{" + fields + "}", 2);
-      assertThat(reply.getFirst().asText()).isEmpty();
+      assertThat(reply.getFirst().asString()).isEmpty();
       assertBlocks(agent, "ConfigEntry.Get", fields, reply.get(1));
     }
     List<JsonNode> list = wrapped(agent, "ConfigEntry.List", "{'Kind':'jwt-provider'}", 3);
-    assertThat(list.subList(0, 2)).map(JsonNode::asText).containsExactly("0", "jwt-provider");
+    assertThat(list.subList(0, 2)).map(JsonNode::asString).containsExactly("0", "jwt-provider");
     assertBlocks(agent, "ConfigEntry.List", "'Kind':'jwt-provider'", list.get(2));
-    assertThat(agent.call("Catalog.VirtualIPForService", "{'ServiceName':'db'}").asText())
+    assertThat(agent.call("Catalog.VirtualIPForService", "{'ServiceName':'db'}").asString())
         .isEmpty();
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -16,6 +15,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 @Timeout(120)
 @ProcessTier
@@ -44,7 +44,7 @@ class ForwardedAuditTest {
       Await.until(() -> server.get(self).startsWith("200"));
       Await.until(() -> client.get(self).startsWith("200"));
       accessor =
-          new ObjectMapper().readTree(server.get(self).substring(4)).path("AccessorID").asText();
+          new ObjectMapper().readTree(server.get(self).substring(4)).path("AccessorID").asString();
       try (Socket socket =
           new Socket(
               InetAddress.getLoopbackAddress(),

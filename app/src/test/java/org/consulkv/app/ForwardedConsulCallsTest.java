@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Calls of Consul's agents that their server cannot answer itself. No other server has
 /// `consul_clients.enabled`.
@@ -90,7 +90,7 @@ class ForwardedConsulCallsTest {
   private JsonNode asRoot(String method, String fields) {
     JsonNode reply =
         AGENT.calls(() -> caller.call(method, "{'Token':'" + ROOT + "'," + fields + "}"));
-    assertThat(reply.path("Error").asText()).isEmpty();
+    assertThat(reply.path("Error").asString()).isEmpty();
     return reply;
   }
 
@@ -111,7 +111,8 @@ class ForwardedConsulCallsTest {
     assertThat(asRoot("KVS.Apply", "'Op':'set','DirEnt':{'Key':'b3du','Value':'dg=='}").asBoolean())
         .isTrue();
 
-    assertThat(asRoot("KVS.Get", "'Key':'b3du','AllowStale':true").at("/Entries/0/Value").asText())
+    assertThat(
+            asRoot("KVS.Get", "'Key':'b3du','AllowStale':true").at("/Entries/0/Value").asString())
         .isEqualTo("v");
   }
 
@@ -164,10 +165,9 @@ class ForwardedConsulCallsTest {
       assertThat(
               new ConsulCaller(follower, "1.21.4")
                   .call("ACL.TokenSet", request)
-                  .findValuesAsText("TemplateName"))
+                  .findValuesAsString("TemplateName"))
           .containsExactly("builtin/dns");
-      assertThat(new ConsulCaller(follower, "1.16.4").call("ACL.TokenSet", request).fieldNames())
-          .toIterable()
+      assertThat(new ConsulCaller(follower, "1.16.4").call("ACL.TokenSet", request).propertyNames())
           .contains("AccessorID")
           .doesNotContain("TemplatedPolicies");
     }
@@ -181,10 +181,9 @@ class ForwardedConsulCallsTest {
       String fields = "'Datacenter':'" + datacenter + "','Global':";
       JsonNode all = asRoot("Operator.Usage", fields + true).path("Usage");
 
-      assertThat(all.fieldNames()).toIterable().containsExactlyInAnyOrder("dc1", "dc2");
+      assertThat(all.propertyNames()).containsExactlyInAnyOrder("dc1", "dc2");
       assertThat(all.at("/dc2/Nodes").asInt()).isPositive();
-      assertThat(asRoot("Operator.Usage", fields + false).path("Usage").fieldNames())
-          .toIterable()
+      assertThat(asRoot("Operator.Usage", fields + false).path("Usage").propertyNames())
           .containsExactly(datacenter);
     }
   }
@@ -192,9 +191,12 @@ class ForwardedConsulCallsTest {
   @Test
   void relaysTheErrorsOfTheLeader() {
     assertThat(
-            caller.call("KVS.Apply", "{'Op':'set','DirEnt':{'Key':'YQ=='}}").path("Error").asText())
+            caller
+                .call("KVS.Apply", "{'Op':'set','DirEnt':{'Key':'YQ=='}}")
+                .path("Error")
+                .asString())
         .startsWith("Permission denied");
-    assertThat(caller.call("ACL.BootstrapTokens", "{}").path("Error").asText())
+    assertThat(caller.call("ACL.BootstrapTokens", "{}").path("Error").asString())
         .startsWith("ACL bootstrap no longer allowed");
   }
 
@@ -234,7 +236,7 @@ class ForwardedConsulCallsTest {
     Await.until(() -> server.waitingQueries() == before + 1);
     asRoot("KVS.Apply", "'Datacenter':'dc2','Op':'set','DirEnt':{'Key':'ZmFy','Value':'dg=='}");
 
-    assertThat(WireDecoder.decode(Shape.Scalar.ANY, kept.join()).at("/Entries/0/Value").asText())
+    assertThat(WireDecoder.decode(Shape.Scalar.ANY, kept.join()).at("/Entries/0/Value").asString())
         .isEqualTo("v");
     assertThat(leader.get("/v1/kv/far?token=" + ROOT)).startsWith("404");
   }

@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.HelmRelease.UPGRADE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Takes three servers through what Kubernetes and their operator do to them. The tests share one
 /// installation, and each leaves it with three ready servers.

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.HelmRelease.IMAGE;
 import static org.consulkv.app.HelmRelease.SMALL;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.consulkv.testkit.tier.KubernetesTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Turns on the optional parts of the chart, in one installation with a single server.
 @KubernetesTier
@@ -38,7 +38,7 @@ class HelmOptionsTest {
 
   @Test
   void theCertificateHasTheNameOfALoadBalancer() {
-    String port = node.get("-n consul service consul").at("/spec/ports/0/nodePort").asText();
+    String port = node.get("-n consul service consul").at("/spec/ports/0/nodePort").asString();
     String curl =
         "curl -fsS --cacert secrets/ca.pem --connect-to ::$(hostname -I | cut -d' ' -f1):";
 
@@ -53,7 +53,7 @@ class HelmOptionsTest {
         Integration.json(
                 release.consul("acl token create -templated-policy=builtin/dns -format=json"))
             .required("SecretID")
-            .asText();
+            .asString();
     node.write("dns-token.hcl", "acl { tokens { dns = \"" + token + "\" } }");
     release.runGuide("extraConfigSecrets");
     release.awaitRollout();
@@ -93,7 +93,7 @@ class HelmOptionsTest {
     node.await(
         "the service on the node at its new address",
         () -> release.get("health/service/kept?passing"),
-        it -> it.size() == 1 && it.at("/0/Node/Address").asText().equals(third.address()));
+        it -> it.size() == 1 && it.at("/0/Node/Address").asString().equals(third.address()));
     assertThat(release.servers().getFirst().uid()).as("the server's pod").isEqualTo(server);
 
     node.run("kubectl cordon node1");
@@ -122,14 +122,14 @@ class HelmOptionsTest {
     String job = "-l app.kubernetes.io/instance=consul,app.kubernetes.io/component=metrics-token";
     node.run("kubectl -n consul wait --for=condition=Complete --timeout=5m job " + job);
     assertThat(node.run("kubectl -n consul logs --tail=-1 " + job)).doesNotContain(token);
-    assertThat(node.get("-n consul prometheusrule consul-alerts").findValuesAsText("alert"))
+    assertThat(node.get("-n consul prometheusrule consul-alerts").findValuesAsString("alert"))
         .isNotEmpty()
         .containsExactlyElementsOf(
             node.run("sed -n 's/.*- alert: //p' '" + SHARE + "/prometheus-alerts.yml'")
                 .lines()
                 .toList());
     JsonNode dashboard = node.get("-n consul configmap consul-dashboard").path("data");
-    assertThat(dashboard.path("consul-kv-servers.json").asText().strip())
+    assertThat(dashboard.path("consul-kv-servers.json").asString().strip())
         .isEqualTo(Files.readString(SHARE.resolve("grafana-servers.json")).strip());
     assertThat(release.servers().getFirst().uid()).as("the server's pod").isEqualTo(server);
   }
@@ -149,7 +149,7 @@ class HelmOptionsTest {
 
     assertThat(scrape("own")).contains("consul_server_isLeader");
     assertThat(scrape("open")).contains("consul_server_isLeader");
-    assertThat(release.get("agent/members").findValuesAsText("Name"))
+    assertThat(release.get("agent/members").findValuesAsString("Name"))
         .noneMatch(name -> name.startsWith("own") || name.startsWith("open"));
     assertThat(
             node.run(
@@ -228,7 +228,7 @@ class HelmOptionsTest {
     node.run("kubectl -n consul rollout status statefulset/" + name + "-server");
     JsonNode monitor = node.get("-n consul servicemonitor " + name + "-server").path("spec");
     JsonNode endpoint = monitor.at("/endpoints/0");
-    assertThat(endpoint.at("/relabelings/0/replacement").asText())
+    assertThat(endpoint.at("/relabelings/0/replacement").asString())
         .as("the job, by which the alert rules distinguish clusters")
         .isEqualTo("consul-kv/consul/" + name);
     String curl = "curl -fsS";
@@ -239,7 +239,7 @@ class HelmOptionsTest {
     }
     String labels =
         monitor.at("/selector/matchLabels").properties().stream()
-            .map(label -> label.getKey() + "=" + label.getValue().asText())
+            .map(label -> label.getKey() + "=" + label.getValue().asString())
             .collect(joining(","));
     // An EndpointSlice has the labels of its Service.
     JsonNode slices = node.get("-n consul endpointslices -l " + labels).path("items");
@@ -251,21 +251,21 @@ class HelmOptionsTest {
             .filter(it -> it.path("name").equals(endpoint.path("port")))
             .findFirst()
             .orElseThrow();
-    String target = slices.at("/0/endpoints/0/addresses/0").asText() + ":" + port.path("port");
+    String target = slices.at("/0/endpoints/0/addresses/0").asString() + ":" + port.path("port");
     String url =
-        (endpoint.path("scheme").asText() + "://")
-            + endpoint.at("/tlsConfig/serverName").asText("target")
-            + endpoint.path("path").asText()
-            + ("?format=" + endpoint.at("/params/format/0").asText());
+        (endpoint.path("scheme").asString() + "://")
+            + endpoint.at("/tlsConfig/serverName").asString("target")
+            + endpoint.path("path").asString()
+            + ("?format=" + endpoint.at("/params/format/0").asString());
     return node.awaitSuccess(curl + " --connect-to ::" + target + " '" + url + "'");
   }
 
   private static String secret(JsonNode reference) {
-    return secret(reference.path("name").asText(), reference.path("key").asText());
+    return secret(reference.path("name").asString(), reference.path("key").asString());
   }
 
   private static String secret(String name, String key) {
-    String encoded = node.get("-n consul secret " + name).required("data").required(key).asText();
+    String encoded = node.get("-n consul secret " + name).required("data").required(key).asString();
     return new String(Base64.getDecoder().decode(encoded), UTF_8);
   }
 }

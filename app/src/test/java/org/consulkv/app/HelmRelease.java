@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import tools.jackson.databind.JsonNode;
 
 /// The release `consul` in the namespace `consul`, installed and operated with the commands of
 /// docs/guides/kubernetes.md. That namespace admits only pods that meet the restricted Pod Security
@@ -159,7 +159,7 @@ final class HelmRelease implements BeforeAllCallback, AfterTestExecutionCallback
 
   /// Like [#curl(Pod, String)], but through the Service.
   String curl(String path) {
-    return curl(node.get("-n consul service consul").at("/spec/clusterIP").asText(), path);
+    return curl(node.get("-n consul service consul").at("/spec/clusterIP").asString(), path);
   }
 
   JsonNode get(String path) {
@@ -197,7 +197,7 @@ final class HelmRelease implements BeforeAllCallback, AfterTestExecutionCallback
     String token =
         Integration.json(consul("acl token create -format=json " + options))
             .required("SecretID")
-            .asText();
+            .asString();
     node.run(
         "kubectl -n apps create secret generic --from-file=secrets/ca.pem --from-literal=token="
             + token

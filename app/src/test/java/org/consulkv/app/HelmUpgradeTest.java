@@ -2,13 +2,13 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.app.KubernetesNode.Pod;
 import org.consulkv.testkit.tier.KubernetesTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Installs the chart and the image of the previous minor release, and upgrades both while a pod
 /// writes through the Service.
@@ -37,10 +37,10 @@ class HelmUpgradeTest {
     List<String> writes = writes();
     System.out.println("upgrade from the previous release: " + writes.size() + " writes");
     assertThat(writes).allMatch(line -> line.endsWith(" 200"));
-    assertThat(release.get("kv/written/?keys").valueStream().map(JsonNode::asText))
+    assertThat(release.get("kv/written/?keys").valueStream().map(JsonNode::asString))
         .containsAll(writes.stream().map(line -> "written/" + line.replace(" 200", "")).toList());
     release.assertAllServersHave("written/1", "1");
-    assertThat(release.get("kv/lock").findPath("Session").asText()).isEqualTo(session);
+    assertThat(release.get("kv/lock").findPath("Session").asString()).isEqualTo(session);
     assertThat(secrets()).isEqualTo(secrets);
     assertThat(nodeIds()).isEqualTo(ids);
     assertHasTheFeaturesOfANewInstallation();
@@ -61,7 +61,7 @@ class HelmUpgradeTest {
   private String acquireLock() {
     String created =
         node.awaitSuccess(release.curl("session/create") + " -X PUT -d '{\"NodeChecks\": []}'");
-    String session = Integration.json(created).required("ID").asText();
+    String session = Integration.json(created).required("ID").asString();
     release.put("lock?acquire=" + session, "held");
     return session;
   }
@@ -94,9 +94,9 @@ class HelmUpgradeTest {
     node.run(
         release.curl("agent/service/register")
             + " -X PUT -d '{\"Name\": \"web\", \"Address\": \"192.0.2.1\"}'");
-    assertThat(release.get("catalog/service/web").findValuesAsText("Node"))
+    assertThat(release.get("catalog/service/web").findValuesAsString("Node"))
         .containsExactly("_agentless");
-    assertThat(release.get("activity?service=web").findValuesAsText("To")).contains("registered");
+    assertThat(release.get("activity?service=web").findValuesAsString("To")).contains("registered");
   }
 
   private JsonNode secrets() {

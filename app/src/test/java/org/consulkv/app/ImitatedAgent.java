@@ -3,13 +3,13 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.ConsulCaller.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.wire.Shape;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Speaks as a client agent of a release of Consul that cannot be run in tests. Its requests have
 /// every key that the release sends, and it reads only the fields that the release knows. Both come
@@ -72,7 +72,7 @@ final class ImitatedAgent {
   private Bytes encode(String method, JsonNode request) {
     String type = method + ".request";
     JsonNode known = types.read(type, request);
-    ObjectNode filled = request.deepCopy();
+    ObjectNode filled = (ObjectNode) request.deepCopy();
     if (known.has("Token") && !request.has("Token")) {
       filled.put("Token", token);
     }

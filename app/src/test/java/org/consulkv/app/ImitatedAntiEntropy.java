@@ -2,12 +2,12 @@ package org.consulkv.app;
 
 import static org.consulkv.app.ConsulCaller.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The local state of an [ImitatedAgent], which it compares with the catalog as Consul does: nil
 /// and empty differ.
@@ -46,22 +46,22 @@ final class ImitatedAntiEntropy {
     if (service.get("Weights").isNull()) {
       service.putObject("Weights").put("Passing", 1L).put("Warning", 1L);
     }
-    services.put(service.get("ID").asText(), service);
+    services.put(service.get("ID").asString(), service);
   }
 
   void removeService(String id) {
     services.remove(id);
-    checks.values().removeIf(check -> check.get("ServiceID").asText().equals(id));
+    checks.values().removeIf(check -> check.get("ServiceID").asString().equals(id));
   }
 
   void putCheck(String definition) {
     ObjectNode check = local("Check", definition).set("Node", node.get("Node"));
-    JsonNode service = services.get(check.get("ServiceID").asText());
+    JsonNode service = services.get(check.get("ServiceID").asString());
     if (service != null) {
       check.set("ServiceName", service.get("Service"));
       check.set("ServiceTags", service.get("Tags"));
     }
-    checks.put(check.get("CheckID").asText(), check);
+    checks.put(check.get("CheckID").asString(), check);
   }
 
   /// Runs a full synchronization, and returns the differences that it has found and corrected.
@@ -88,7 +88,7 @@ final class ImitatedAntiEntropy {
       JsonNode known = remoteChecks.getOrDefault(local.getKey(), json("null"));
       if (differs("check " + local.getKey(), local.getValue(), known, CHECK, found)) {
         ObjectNode request = registration().set("Check", local.getValue());
-        request.set("Service", services.get(local.getValue().get("ServiceID").asText()));
+        request.set("Service", services.get(local.getValue().get("ServiceID").asString()));
         agent.call("Catalog.Register", request);
       }
     }
@@ -109,7 +109,7 @@ final class ImitatedAntiEntropy {
   }
 
   private ObjectNode registration() {
-    ObjectNode request = node.deepCopy();
+    var request = (ObjectNode) node.deepCopy();
     request.retain("ID", "Node", "Address", "TaggedAddresses", "Locality");
     return request.put("SkipNodeUpdate", true).set("NodeMeta", node.get("Meta"));
   }
@@ -128,7 +128,7 @@ final class ImitatedAntiEntropy {
 
   private static Map<String, JsonNode> byId(JsonNode list, String field) {
     Map<String, JsonNode> all = new TreeMap<>();
-    list.forEach(each -> all.put(each.get(field).asText(), each));
+    list.forEach(each -> all.put(each.get(field).asString(), each));
     return all;
   }
 }

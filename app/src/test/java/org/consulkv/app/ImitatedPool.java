@@ -148,8 +148,8 @@ final class ImitatedPool implements AutoCloseable {
     boolean _ = scanner.scan(reply, reply.length);
     int end = (int) scanner.position();
     var header = WireDecoder.decode(Shape.Scalar.ANY, Bytes.owning(Arrays.copyOf(reply, end)));
-    assertThat(header.path("ServiceMethod").asText()).isEqualTo(method);
-    String error = header.path("Error").asText();
+    assertThat(header.path("ServiceMethod").asString()).isEqualTo(method);
+    String error = header.path("Error").asString();
     return error.isEmpty()
         ? CompletableFuture.completedFuture(
             Bytes.owning(Arrays.copyOfRange(reply, end, reply.length)))

@@ -2,8 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +26,8 @@ import java.util.stream.Collectors;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.testkit.docs.IntegrationsGuide;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A server that denies by default, and other projects' programs that use it as
 /// docs/guides/integrations.md describes. It was migrated from Consul and then restored, so the
@@ -98,7 +98,7 @@ final class Integration implements AutoCloseable {
     consul("acl", "policy", "create", "-name=" + policy, "-rules=@" + rules);
     return json(consul("acl", "token", "create", "-policy-name=" + policy, "-format=json"))
         .path("SecretID")
-        .asText();
+        .asString();
   }
 
   @CanIgnoreReturnValue
@@ -151,11 +151,7 @@ final class Integration implements AutoCloseable {
   }
 
   static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(text);
   }
 
   /// Repeats a query until its result is the expected one, and returns that. A failure shows the

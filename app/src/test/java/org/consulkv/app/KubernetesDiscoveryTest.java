@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Runs applications without client agents against the chart with its default values, so kube-proxy
 /// sends each connection to any server. `src/test/helm/applications.yaml` has the applications,
@@ -149,9 +149,9 @@ class KubernetesDiscoveryTest {
             node.run(release.curl(server, "health/service/" + service + "?consistent")))
         .valueStream()
         .map(entry ->
-            entry.at("/Service/Address").asText()
+            entry.at("/Service/Address").asString()
                 + " "
-                + entry.path("Checks").findValuesAsText("Status"))
+                + entry.path("Checks").findValuesAsString("Status"))
         .sorted()
         .toList();
   }

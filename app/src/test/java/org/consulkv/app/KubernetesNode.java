@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
 
 /// Runs shell commands on the node of the cluster that `tests/kubernetes/cluster` has started. They
 /// find `kubectl`, `helm` and `consul`, and reach the addresses of pods and Services.
@@ -141,27 +141,27 @@ final class KubernetesNode {
   /// A pod as the API server has described it at one time.
   record Pod(JsonNode json) {
     String name() {
-      return json.at("/metadata/name").asText();
+      return json.at("/metadata/name").asString();
     }
 
     /// Returns the id that distinguishes this pod from an earlier one with its name.
     String uid() {
-      return json.at("/metadata/uid").asText();
+      return json.at("/metadata/uid").asString();
     }
 
     String address() {
-      return json.at("/status/podIP").asText();
+      return json.at("/status/podIP").asString();
     }
 
     String containerId() {
       return json.at("/status/containerStatuses/0/containerID")
-          .asText()
+          .asString()
           .replace("containerd://", "");
     }
 
     /// Returns a command that sends the request of a probe, such as `livenessProbe`, to an agent.
     String probe(String name) {
-      String path = json.at("/spec/containers/0/" + name + "/httpGet/path").asText();
+      String path = json.at("/spec/containers/0/" + name + "/httpGet/path").asString();
       return "curl -fsSk https://" + address() + ":8501" + path;
     }
 
@@ -174,8 +174,8 @@ final class KubernetesNode {
           && json.at("/status/conditions")
               .valueStream()
               .anyMatch(condition ->
-                  condition.path("type").asText().equals("Ready")
-                      && condition.path("status").asText().equals("True"));
+                  condition.path("type").asString().equals("Ready")
+                      && condition.path("status").asString().equals("True"));
     }
 
     @Override

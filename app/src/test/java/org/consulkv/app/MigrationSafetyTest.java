@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// A migration must not lose protections or data without notice.
 @ProcessTier
@@ -127,7 +127,7 @@ class MigrationSafetyTest {
           new ObjectMapper()
               .readTree(agent.client().put("/v1/session/create").sendOk().text())
               .path("ID")
-              .asText();
+              .asString();
       for (String value : List.of("1", "2")) {
         assertThat(agent.consul("kv", "put", "-acquire", "-session=" + session, "lock", value))
             .startsWith("Success");

@@ -3,8 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Migrates from and to HashiCorp Consul with the commands of `docs/guides/migration.md`.
 @ProcessTier
@@ -148,9 +148,9 @@ class MigrationTest {
     List<JsonNode> elements = new ArrayList<>();
     (json.isArray() ? json : List.of(json)).forEach(elements::add);
     elements.removeIf(one ->
-        one.path("Node").asText().equals("new-1")
+        one.path("Node").asString("").equals("new-1")
             || one.has("ExpirationTime")
-            || one.path("Name").asText().equals("builtin/global-read-only"));
+            || one.path("Name").asString().equals("builtin/global-read-only"));
     return elements;
   }
 
@@ -257,7 +257,7 @@ class MigrationTest {
       send(
           client,
           "PUT",
-          "kv/lock/" + behavior + "?acquire=" + JSON.readTree(session).path("ID").asText(),
+          "kv/lock/" + behavior + "?acquire=" + JSON.readTree(session).path("ID").asString(),
           "held");
     }
   }

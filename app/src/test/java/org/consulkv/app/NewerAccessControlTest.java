@@ -3,8 +3,6 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.ConsulCaller.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Access control, intentions, the operator's calls and those of the web interface, for an
 /// [ImitatedAgent] of Consul 1.11 to 1.21.
@@ -83,7 +83,7 @@ class NewerAccessControlTest {
   private String secretFor(String rules) {
     String name = UUID.randomUUID().toString();
     put("acl/policy", "{'Name':'" + name + "','Rules':'" + rules.replace("'", "\\'") + "'}");
-    return put("acl/token", "{'Policies':[{'Name':'" + name + "'}]}").path("SecretID").asText();
+    return put("acl/token", "{'Policies':[{'Name':'" + name + "'}]}").path("SecretID").asString();
   }
 
   private static String bySecret(JsonNode token) {
@@ -115,7 +115,7 @@ class NewerAccessControlTest {
 
     assertThat(token.get("TemplatedPolicies")).isEqualTo(sent);
     assertThat(role.get("TemplatedPolicies")).isEqualTo(sent);
-    assertThat(server.get("/v1/kv/missing?token=" + token.path("SecretID").asText()))
+    assertThat(server.get("/v1/kv/missing?token=" + token.path("SecretID").asString()))
         .startsWith("404");
   }
 
@@ -129,7 +129,7 @@ class NewerAccessControlTest {
     agent.call("ACL.TokenSet", ((ObjectNode) json("{}")).set("ACLToken", token));
 
     assertThat(
-            json(server.get("/v1/acl/token/" + token.path("AccessorID").asText()).substring(4))
+            json(server.get("/v1/acl/token/" + token.path("AccessorID").asString()).substring(4))
                 .get("TemplatedPolicies"))
         .isEqualTo(created.get("TemplatedPolicies"));
   }
@@ -163,7 +163,8 @@ class NewerAccessControlTest {
         .allSatisfy(owner -> {
           assertThat(owner.has("Hash")).isTrue();
           assertThat(
-                  String.join(" ", owner.findValuesAsText("TemplateName")).replace("builtin/", ""))
+                  String.join(" ", owner.findValuesAsString("TemplateName"))
+                      .replace("builtin/", ""))
               .isEqualTo(expected);
         });
   }
@@ -205,7 +206,7 @@ class NewerAccessControlTest {
             agent(21)
                 .call("ACL.BindingRuleList", "{}")
                 .at("/BindingRules/0/BindVars/Name")
-                .asText())
+                .asString())
         .isEqualTo("${value.sub}");
   }
 
@@ -216,7 +217,7 @@ class NewerAccessControlTest {
     put("acl/role", "{'Name':'r%1$d','Policies':[{'Name':'p%1$d'}]}".formatted(minor));
     JsonNode token = put("acl/token", "{'Roles':[{'Name':'r" + minor + "'}]}");
     String request = "{'Expanded':true,'TokenIDType':'%s','TokenID':%s,'Token':'%s'}";
-    String secret = token.path("SecretID").asText();
+    String secret = token.path("SecretID").asString();
 
     JsonNode reply =
         agent(minor)
@@ -224,9 +225,9 @@ class NewerAccessControlTest {
                 "ACL.TokenRead",
                 request.formatted("accessor", token.get("AccessorID"), secretFor("acl = 'read'")));
 
-    assertThat(reply.at("/ExpandedRoles/0/Name").asText()).isEqualTo("r" + minor);
-    assertThat(reply.at("/ExpandedPolicies/0/Rules").asText()).isEqualTo("mesh = \"read\"");
-    assertThat(reply.path("AgentACLDefaultPolicy").asText()).isEqualTo("deny");
+    assertThat(reply.at("/ExpandedRoles/0/Name").asString()).isEqualTo("r" + minor);
+    assertThat(reply.at("/ExpandedPolicies/0/Rules").asString()).isEqualTo("mesh = \"read\"");
+    assertThat(reply.path("AgentACLDefaultPolicy").asString()).isEqualTo("deny");
     assertThat(reply.path("Redacted").asBoolean()).isTrue();
     assertThat(reply.toString()).doesNotContain(secret);
     assertThat(
@@ -321,7 +322,7 @@ class NewerAccessControlTest {
                 .asBoolean())
         .isTrue();
     JsonNode found = agent.call("Intention.Get", "{'Exact':{" + ends + "}}").at("/Intentions/0");
-    assertThat(found.get("SourcePartition").asText()).isEmpty();
+    assertThat(found.get("SourcePartition").asString()).isEmpty();
     assertThat(agent.call("Intention.Match", match).at("/Matches/0")).containsExactly(found);
   }
 
@@ -365,7 +366,7 @@ class NewerAccessControlTest {
             agent(16)
                 .call("Intention.Match", match)
                 .at("/Matches/0/0/Permissions/0/Action")
-                .asText())
+                .asString())
         .isEqualTo("deny");
   }
 
@@ -418,27 +419,27 @@ class NewerAccessControlTest {
 
     assertThat(agent.call("Internal.CatalogOverview", "{}").at("/Nodes/0/Warning").asInt())
         .isEqualTo(1);
-    assertThat(agent.call("Internal.NodeDump", "{}").findValuesAsText("Node")).contains("n");
+    assertThat(agent.call("Internal.NodeDump", "{}").findValuesAsString("Node")).contains("n");
     assertThat(agent.call("Internal.NodeInfo", "{'Node':'n'}").at("/Dump/0/Services")).hasSize(3);
-    assertThat(agent.call("Internal.ServiceDump", "{}").at("/Gateways/0/Service/Name").asText())
+    assertThat(agent.call("Internal.ServiceDump", "{}").at("/Gateways/0/Service/Name").asString())
         .isEqualTo("db");
     assertThat(
             agent
                 .call("Internal.GatewayServiceDump", "{'ServiceName':'edge'}")
                 .at("/Dump/0/Service/Service")
-                .asText())
+                .asString())
         .isEqualTo("db");
     assertThat(
             agent
                 .call("Internal.GatewayIntentions", gateway)
                 .at("/Intentions/0/SourceName")
-                .asText())
+                .asString())
         .isEqualTo("web");
     assertThat(
             agent
                 .call("Internal.ServiceTopology", "{'ServiceName':'web'}")
                 .at("/ServiceTopology/MetricsProtocol")
-                .asText())
+                .asString())
         .isEqualTo("http");
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.ConsulCaller.json;
 import static org.consulkv.app.SubscriptionMessages.summary;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// The life of a client agent of Consul 1.11 to 1.21 without a proxy, by an [ImitatedAgent].
 @Timeout(60)
@@ -55,7 +55,7 @@ class NewerAgentsTest {
   private String create(String path, String body, String field) {
     String answer = server.put("/v1/acl/" + path, body.replace('\'', '"'));
     assertThat(answer).startsWith("200");
-    return json(answer.substring(4)).get(field).asText();
+    return json(answer.substring(4)).get(field).asString();
   }
 
   private static ImitatedAntiEntropy localState(ImitatedAgent agent, String name, String locality) {
@@ -96,8 +96,8 @@ class NewerAgentsTest {
         .valueStream()
         .filter(it ->
             agent.minor >= 19
-                || it.findValuesAsText("Status").stream().noneMatch(excluded::contains))
-        .map(it -> it.at("/Service/ID").asText())
+                || it.findValuesAsString("Status").stream().noneMatch(excluded::contains))
+        .map(it -> it.at("/Service/ID").asString())
         .toList();
   }
 
@@ -195,13 +195,13 @@ class NewerAgentsTest {
         .containsExactly("warning");
     JsonNode node =
         agent.call("Catalog.NodeServices", "{" + options + "'Node':'" + name + "-node'}");
-    assertThat(node.at("/NodeServices/Node/Address").asText()).isEqualTo("10.1.0." + minor);
-    assertThat(agent.call("Catalog.ListNodes", "{'AllowStale':true}").findValuesAsText("Node"))
+    assertThat(node.at("/NodeServices/Node/Address").asString()).isEqualTo("10.1.0." + minor);
+    assertThat(agent.call("Catalog.ListNodes", "{'AllowStale':true}").findValuesAsString("Node"))
         .contains(name + "-node");
     assertThat(
             agent
                 .call("Catalog.ServiceNodes", "{'ServiceAddress':'10.2.0." + minor + "'}")
-                .findValuesAsText("ServiceName"))
+                .findValuesAsString("ServiceName"))
         .contains(name);
     String execute = "{'QueryIDOrName':'%s','Agent':%s,'Source':%2$s}".formatted(name, origin);
     assertThat(agent.call("PreparedQuery.Execute", execute).get("Nodes")).hasSize(2);
@@ -266,9 +266,9 @@ class NewerAgentsTest {
     JsonNode role = agent.call("ACL.RoleResolve", "{'RoleIDs':[" + roleId + "]}").at("/Roles/0");
     JsonNode resolved = agent.call("ACL.PolicyResolve", "{'PolicyIDs':['" + policy + "']}");
 
-    assertThat(role.at("/Policies/0/ID").asText()).isEqualTo(policy);
-    assertThat(resolved.at("/Policies/0/Rules").asText()).isEqualTo("operator = \"read\"");
-    assertThat(resolved.at("/Policies/0/Hash").asText()).isNotEmpty();
+    assertThat(role.at("/Policies/0/ID").asString()).isEqualTo(policy);
+    assertThat(resolved.at("/Policies/0/Rules").asString()).isEqualTo("operator = \"read\"");
+    assertThat(resolved.at("/Policies/0/Hash").asString()).isNotEmpty();
     assertThat(resolve(agent, UUID.randomUUID().toString()).isNull()).isTrue();
     assertThat(agent.error("Catalog.Register", "{'Node':'n','Address':'10.0.0.1'}"))
         .startsWith("Permission denied");
@@ -286,8 +286,8 @@ class NewerAgentsTest {
 
     JsonNode templated = resolve(agent, secret).at("/TemplatedPolicies/0");
 
-    assertThat(templated.path("TemplateName").asText()).isEqualTo("builtin/node");
-    assertThat(templated.at("/TemplateVariables/Name").asText()).isEqualTo("tpl");
+    assertThat(templated.path("TemplateName").asString()).isEqualTo("builtin/node");
+    assertThat(templated.at("/TemplateVariables/Name").asString()).isEqualTo("tpl");
     assertThat(local.synchronize()).containsExactly("missing node");
     assertThat(local.synchronize()).isEmpty();
   }
@@ -305,12 +305,12 @@ class NewerAgentsTest {
     registerByStatus(agent, "placed");
     String service = "{'ServiceName':'placed'}";
 
-    assertThat(agent.call("Health.ServiceNodes", service).at("/Nodes/0").findValuesAsText("Zone"))
+    assertThat(agent.call("Health.ServiceNodes", service).at("/Nodes/0").findValuesAsString("Zone"))
         .containsExactly("a", "b");
-    assertThat(agent.call("Catalog.ServiceNodes", service).findValuesAsText("Zone"))
+    assertThat(agent.call("Catalog.ServiceNodes", service).findValuesAsString("Zone"))
         .containsExactly("b", "b", "b");
     assertThat(
-            agent.call("Catalog.NodeServices", "{'Node':'placed-node'}").findValuesAsText("Zone"))
+            agent.call("Catalog.NodeServices", "{'Node':'placed-node'}").findValuesAsString("Zone"))
         .containsExactly("a", "b", "b", "b");
   }
 
@@ -329,7 +329,7 @@ class NewerAgentsTest {
 
     JsonNode written = agent.call("Txn.Apply", operations.replace("VERB", "set")).get("Results");
 
-    assertThat(written.findValuesAsText("Zone")).containsExactly("a", "b");
+    assertThat(written.findValuesAsString("Zone")).containsExactly("a", "b");
     assertThat(written.at("/2/Check/Definition")).isEqualTo(check.get("Definition"));
     assertThat(agent.call("Txn.Read", operations.replace("VERB", "get")).get("Results"))
         .isEqualTo(written);
@@ -348,11 +348,11 @@ class NewerAgentsTest {
     assertThat(agent.error("Session.Apply", create.replace("NAME", "other"))).contains("critical");
 
     JsonNode id = agent.call("Session.Apply", create.replace("NAME", "leader"));
-    assertThat(agent.call("Health.NodeChecks", "{'Node':'esm'}").findValuesAsText("Status"))
+    assertThat(agent.call("Health.NodeChecks", "{'Node':'esm'}").findValuesAsString("Status"))
         .containsExactly("passing");
 
     agent.call("Session.Apply", "{'Op':'destroy','Session':{'ID':" + id + "}}");
-    assertThat(agent.call("Health.NodeChecks", "{'Node':'esm'}").findValuesAsText("Status"))
+    assertThat(agent.call("Health.NodeChecks", "{'Node':'esm'}").findValuesAsString("Status"))
         .containsExactly("critical");
   }
 
@@ -371,7 +371,7 @@ class NewerAgentsTest {
 
     JsonNode stored = agent.call("PreparedQuery.Get", "{'QueryID':" + id + "}");
 
-    assertThat(stored.findValue("Targets").findValuesAsText("Datacenter"))
+    assertThat(stored.findValue("Targets").findValuesAsString("Datacenter"))
         .containsExactly("dc3", "dc2");
   }
 }

@@ -3,8 +3,6 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.ConsulCaller.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A client agent of Consul 1.11 to 1.21 that configures a sidecar, by an [ImitatedAgent]. The
 /// sidecar belongs to `web`, has the upstream `db`, and has a token with a service identity.
@@ -154,11 +154,11 @@ class NewerSidecarsTest {
         """);
 
     JsonNode defaults = resolve(agent);
-    assertThat(defaults.at("/ProxyConfig/protocol").asText()).isEqualTo("http");
+    assertThat(defaults.at("/ProxyConfig/protocol").asString()).isEqualTo("http");
     JsonNode upstream = defaults.path(minor < 15 ? "UpstreamIDConfigs" : "UpstreamConfigs").path(0);
-    assertThat(upstream.at(minor < 15 ? "/Upstream/ID" : "/Upstream/ServiceName/Name").asText())
+    assertThat(upstream.at(minor < 15 ? "/Upstream/ID" : "/Upstream/ServiceName/Name").asString())
         .isEqualTo("db");
-    assertThat(upstream.at("/Config/protocol").asText()).isEqualTo("http");
+    assertThat(upstream.at("/Config/protocol").asString()).isEqualTo("http");
     synchronize(
         agent,
         """
@@ -167,22 +167,22 @@ class NewerSidecarsTest {
         """);
     assertThat(state.store().snapshot().version()).isEqualTo(StateVersion.OF_PREVIOUS_RELEASE);
 
-    String domain = agent.call("ConnectCA.Roots", "{}").path("TrustDomain").asText();
+    String domain = agent.call("ConnectCA.Roots", "{}").path("TrustDomain").asString();
     assertThat(
             agent
                 .call("ConnectCA.Sign", "{'CSR':'" + signingRequest(domain) + "'}")
                 .path("Service")
-                .asText())
+                .asString())
         .isEqualTo("web");
     String match =
         "{'Match':{'Type':'destination','Entries':[{'Name':'web','Namespace':'default','Partition':'default'}]}}";
-    assertThat(agent.call("Intention.Match", match).at("/Matches/0/0/SourceName").asText())
+    assertThat(agent.call("Intention.Match", match).at("/Matches/0/0/SourceName").asString())
         .isEqualTo("front");
     assertThat(
             wrapped(agent, "ConfigEntry.Get", "{'Kind':'mesh','Name':'mesh'}", 3)
                 .get(1)
                 .at("/TLS/Incoming/TLSMinVersion")
-                .asText())
+                .asString())
         .isEqualTo("TLSv1_3");
     if (minor >= 16) {
       assertThat(
@@ -193,16 +193,16 @@ class NewerSidecarsTest {
     }
 
     JsonNode chain = chain(agent, "db");
-    assertThat(chain.path("StartNode").asText()).isEqualTo("router:db.default.default");
-    assertThat(chain.path("Partition").asText()).isEqualTo("default");
-    assertThat(reachableTargets(chain, chain.path("StartNode").asText()))
+    assertThat(chain.path("StartNode").asString()).isEqualTo("router:db.default.default");
+    assertThat(chain.path("Partition").asString()).isEqualTo("default");
+    assertThat(reachableTargets(chain, chain.path("StartNode").asString()))
         .containsOnly("v1.db.default.default.dc1", "v2.db.default.default.dc1");
     try (var grpc = new GrpcSubscriber(server.serverPort)) {
       for (JsonNode target : chain.path("Targets")) {
-        assertThat(target.path("Partition").asText()).isEqualTo("default");
-        assertThat(List.of(target.path("SNI").asText(), target.path("Name").asText()))
+        assertThat(target.path("Partition").asString()).isEqualTo("default");
+        assertThat(List.of(target.path("SNI").asString(), target.path("Name").asString()))
             .containsOnly(
-                target.path("ServiceSubset").asText() + ".db.default.dc1.internal." + domain);
+                target.path("ServiceSubset").asString() + ".db.default.dc1.internal." + domain);
         GrpcSubscriber.Call instances = grpc.subscribe(meshInstances(minor, target));
         assertThat(SubscriptionMessages.summary(instances.event()))
             .isEqualTo("add db-sidecar-proxy");
@@ -217,19 +217,19 @@ class NewerSidecarsTest {
   /// Follows all references from a node, as an agent does for Envoy's routes and clusters.
   private static List<String> reachableTargets(JsonNode chain, String key) {
     JsonNode node = chain.path("Nodes").path(key);
-    assertThat(node.path("Type").asText() + ":" + node.path("Name").asText()).isEqualTo(key);
+    assertThat(node.path("Type").asString() + ":" + node.path("Name").asString()).isEqualTo(key);
     List<String> ids = new ArrayList<>();
     for (String kind : List.of("Routes", "Splits")) {
       for (JsonNode step : node.path(kind)) {
         assertThat(step.path("Definition").isObject()).as("%s has a definition", step).isTrue();
-        ids.addAll(reachableTargets(chain, step.path("NextNode").asText()));
+        ids.addAll(reachableTargets(chain, step.path("NextNode").asString()));
       }
     }
     if (node.path("Resolver").isObject()) {
-      ids.add(node.at("/Resolver/Target").asText());
-      node.at("/Resolver/Failover/Targets").forEach(id -> ids.add(id.asText()));
+      ids.add(node.at("/Resolver/Target").asString());
+      node.at("/Resolver/Failover/Targets").forEach(id -> ids.add(id.asString()));
     }
-    assertThat(ids).allMatch(id -> chain.path("Targets").path(id).path("ID").asText().equals(id));
+    assertThat(ids).allMatch(id -> chain.path("Targets").path(id).path("ID").asString().equals(id));
     return ids;
   }
 
@@ -237,14 +237,14 @@ class NewerSidecarsTest {
     var request = new MessageWriter();
     request.number(1, 2);
     request.text(3, WEB);
-    request.text(5, target.path("Datacenter").asText());
+    request.text(5, target.path("Datacenter").asString());
     if (minor < 13) {
-      request.text(2, target.path("Service").asText());
-      request.text(7, target.path("Partition").asText());
+      request.text(2, target.path("Service").asString());
+      request.text(7, target.path("Partition").asString());
     } else {
       int subject = request.begin(10);
-      request.text(1, target.path("Service").asText());
-      request.text(3, target.path("Partition").asText());
+      request.text(1, target.path("Service").asString());
+      request.text(3, target.path("Partition").asString());
       request.end(subject);
     }
     return request.toByteArray();
@@ -281,7 +281,7 @@ class NewerSidecarsTest {
         .isTrue();
     assertThat(chain(unknown, "slow").findValue("RequestTimeout").asLong())
         .isEqualTo(3_000_000_000L);
-    assertThat(chain(agent(10), "db").path("StartNode").asText())
+    assertThat(chain(agent(10), "db").path("StartNode").asString())
         .isEqualTo("resolver:db.default.dc1");
     assertThat(unknown.error("DiscoveryChain.Get", "{'Name':'db','EvaluateInPartition':'other'}"))
         .contains("EvaluateInPartition");
@@ -326,8 +326,7 @@ class NewerSidecarsTest {
     assertThat(defaults.at("/UpstreamConfigs/0/Config/limits"))
         .isEqualTo(json("{'MaxConnections':5.0}"));
     String merged =
-        defaults
-            .<ObjectNode>deepCopy()
+        ((ObjectNode) defaults.deepCopy())
             .retain("MutualTLSMode", "AccessLogs", "EnvoyExtensions")
             .toString();
     synchronize(agent, merged.substring(1, merged.length() - 1));
@@ -338,9 +337,9 @@ class NewerSidecarsTest {
             agent
                 .call("Health.ServiceNodes", "{'ServiceName':'web','Connect':true}")
                 .at("/Nodes/0/Service/Proxy"))) {
-      assertThat(proxy.path("MutualTLSMode").asText()).isEqualTo("strict");
+      assertThat(proxy.path("MutualTLSMode").asString()).isEqualTo("strict");
       assertThat(proxy.at("/AccessLogs/Enabled").asBoolean()).isTrue();
-      assertThat(proxy.path("EnvoyExtensions").findValuesAsText("Name"))
+      assertThat(proxy.path("EnvoyExtensions").findValuesAsString("Name"))
           .containsExactly("first", "second");
     }
     assertThat(chain(agent, "web").path("EnvoyExtensions")).hasSize(2);
@@ -401,7 +400,7 @@ class NewerSidecarsTest {
     assertThat(
             agent(21)
                 .call("Catalog.GatewayServices", "{'ServiceName':'out'}")
-                .findValuesAsText("AutoHostRewrite"))
+                .findValuesAsString("AutoHostRewrite"))
         .containsExactly("true", "false");
   }
 }

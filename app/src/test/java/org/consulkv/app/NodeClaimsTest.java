@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// Callers on the server port claim the names of other nodes. Their token may write all nodes.
 @Timeout(120)
@@ -81,7 +81,7 @@ class NodeClaimsTest {
         "evil",
         sign("evil", keys).replaceFirst("(?s).*?(-----BEGIN.*?END CERTIFICATE-+).*", "$1"),
         keys);
-    save("evil-of-consul", enroll("evil", keys).at("/IssuedCert/CertPEM").asText(), keys);
+    save("evil-of-consul", enroll("evil", keys).at("/IssuedCert/CertPEM").asString(), keys);
   }
 
   @AfterAll
@@ -153,7 +153,7 @@ class NodeClaimsTest {
   @ParameterizedTest
   @ValueSource(strings = {"s1", "web", "%57eb", "_agentless"})
   void signsNoCertificateForAnotherRunningNodeInTheProtocolOfConsul(String node) throws Exception {
-    assertThat(enroll(node, Issuer.newKeys()).path("Error").asText()).startsWith(DENIED);
+    assertThat(enroll(node, Issuer.newKeys()).path("Error").asString()).startsWith(DENIED);
   }
 
   @Test

@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ProgramTier
 class NomadTest {
@@ -115,21 +115,21 @@ class NomadTest {
     awaitPage("hello");
     JsonNode web = awaitHealthy("web").get(0);
     assertThat(web.at("/Service/Port").asInt()).isEqualTo(taskPort);
-    assertThat(web.at("/Service/Meta/team").asText()).isEqualTo("shop");
-    assertThat(web.at("/Service/TaggedAddresses/public/Address").asText()).isEqualTo("192.0.2.1");
+    assertThat(web.at("/Service/Meta/team").asString()).isEqualTo("shop");
+    assertThat(web.at("/Service/TaggedAddresses/public/Address").asString()).isEqualTo("192.0.2.1");
     assertThat(web.at("/Service/Weights/Passing").asInt()).isEqualTo(5);
-    assertThat(web.findValuesAsText("Type")).contains("http", "tcp");
-    assertThat(awaitHealthy("worker").findValuesAsText("Output")).contains("working\n");
+    assertThat(web.findValuesAsString("Type")).contains("http", "tcp");
+    assertThat(awaitHealthy("worker").findValuesAsString("Output")).contains("working\n");
     consul.manage("PUT", "kv/config/greeting", "welcome");
     consul.manage(
         "PUT", "catalog/register", "{'Node':'n','Address':'10.0.0.9','Service':{'Service':'db'}}");
     awaitPage("welcome 10.0.0.9");
 
     JsonNode tokens = workloadTokens();
-    assertThat(tokens.findValuesAsText("ServiceName")).containsExactlyInAnyOrder("web", "worker");
+    assertThat(tokens.findValuesAsString("ServiceName")).containsExactlyInAnyOrder("web", "worker");
     assertThat(tokens).hasSize(3);
-    for (String accessor : tokens.findValuesAsText("AccessorID")) {
-      String secret = consul.get("acl/token/" + accessor).path("SecretID").asText();
+    for (String accessor : tokens.findValuesAsString("AccessorID")) {
+      String secret = consul.get("acl/token/" + accessor).path("SecretID").asString();
       assertThat(consul.send("GET", consul.agent.port, "/v1/kv/private", secret, ""))
           .startsWith("403");
     }

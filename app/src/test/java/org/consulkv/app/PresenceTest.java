@@ -3,8 +3,6 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Presence requests to a client agent, for the checks of services and of keys. Outputs are
 /// discarded, which must not hide why a check is critical.
@@ -136,7 +136,7 @@ class PresenceTest {
     }
 
     String status() {
-      return check().path("Status").asText();
+      return check().path("Status").asString();
     }
 
     int changes() {
@@ -145,7 +145,7 @@ class PresenceTest {
 
     void awaitLoss() {
       Await.until(() -> status().equals("critical"));
-      assertThat(check().path("Output").asText()).isEqualTo(PresenceOutput.LOST);
+      assertThat(check().path("Output").asString()).isEqualTo(PresenceOutput.LOST);
     }
   }
 
@@ -160,11 +160,7 @@ class PresenceTest {
   }
 
   private static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(text);
   }
 
   private static String line(InputStream in) {
@@ -266,10 +262,10 @@ class PresenceTest {
   void endsWhenItsTokenIsDeleted(Kind kind) {
     var subject = new Subject(kind);
     JsonNode token = json(put(server, "acl/token?", "{'Policies':[{'Name':'global-management'}]}"));
-    try (Response response = subject.open(token.path("SecretID").asText(), "&wait=1s")) {
+    try (Response response = subject.open(token.path("SecretID").asString(), "&wait=1s")) {
       assertThat(response.status()).isEqualTo(200);
       int changes = subject.changes();
-      String accessor = token.path("AccessorID").asText();
+      String accessor = token.path("AccessorID").asString();
       assertThat(client.answer("DELETE", "/v1/acl/token/" + accessor + "?token=root", ""))
           .startsWith("200");
 
@@ -454,18 +450,18 @@ class PresenceTest {
     Await.until(() ->
         get("health/node/client?filter=CheckID==configured&")
             .at("/0/Status")
-            .asText()
+            .asString()
             .equals("critical"));
     assertThat(isLocked(key)).isTrue();
   }
 
   private String statusOnServer(String check) {
-    return get("health/node/node1?filter=CheckID==%22" + check + "%22&").at("/0/Status").asText();
+    return get("health/node/node1?filter=CheckID==%22" + check + "%22&").at("/0/Status").asString();
   }
 
   private String lock(String node, String check) {
     String body = "{'Node':'%s','Checks':['%s']}".formatted(node, check);
-    String session = json(put(server, "session/create?", body)).path("ID").asText();
+    String session = json(put(server, "session/create?", body)).path("ID").asString();
     assertThat(put(server, "kv/lock-" + check + "?acquire=" + session + "&", "")).isEqualTo("true");
     return "lock-" + check;
   }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.AlertRulesTest.find;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// A real Prometheus scrapes three servers and a client agent with TLS and access control, as
 /// docs/guides/monitoring.md describes. Only the addresses and intervals are changed.
@@ -123,7 +123,7 @@ class PrometheusTest {
         "a scrape of each server without the service",
         () -> labels("service", "consul_health_service_instances"),
         services -> !services.contains("db"));
-    assertThat(get("rules").findValuesAsText("health")).isNotEmpty().containsOnly("ok");
+    assertThat(get("rules").findValuesAsString("health")).isNotEmpty().containsOnly("ok");
 
     cluster.stop(cluster.follower());
     awaitAlerts("ConsulNoFailureTolerance", "ConsulServerUnhealthy", "ConsulScrapeFailing");
@@ -201,7 +201,7 @@ class PrometheusTest {
         server.consul(
             "acl", "token", "create", "-token=root", "-policy-name=prometheus", "-format=json");
     Files.writeString(
-        folder.resolve("consul.token"), Integration.json(token).path("SecretID").asText());
+        folder.resolve("consul.token"), Integration.json(token).path("SecretID").asString());
     Files.copy(AlertRulesTest.RULES, folder.resolve("prometheus-alerts.yml"));
     String targets =
         cluster.agents().stream()
@@ -263,7 +263,7 @@ class PrometheusTest {
 
   /// Returns the queries of the panels, with the values that Grafana gives to the variables.
   private List<String> dashboardQueries() {
-    return dashboard.findValuesAsText("expr").stream().map(this::withVariables).toList();
+    return dashboard.findValuesAsString("expr").stream().map(this::withVariables).toList();
   }
 
   private String withVariables(String query) {
@@ -277,8 +277,8 @@ class PrometheusTest {
   private List<List<String>> dashboardVariables() {
     List<List<String>> choices = new ArrayList<>();
     for (JsonNode variable : dashboard.at("/templating/list")) {
-      if (variable.path("type").asText().equals("query")) {
-        String query = withVariables(variable.path("query").asText());
+      if (variable.path("type").asString().equals("query")) {
+        String query = withVariables(variable.path("query").asString());
         String series = find("^label_values\\((.*), \\w+\\)$", query).getFirst();
         String label = find("(\\w+)\\)$", query).getFirst();
         choices.add(labels(label, series));
@@ -297,7 +297,7 @@ class PrometheusTest {
 
   private boolean hasData(String query) {
     return query(query).findValues("value").stream()
-        .anyMatch(value -> value.path(1).asText().matches("-?\\d.*"));
+        .anyMatch(value -> value.path(1).asString().matches("-?\\d.*"));
   }
 
   /// Returns the alerts whose condition is true. The cases of `promtool` test when they fire.
@@ -310,7 +310,7 @@ class PrometheusTest {
   }
 
   private List<String> labels(String label, String query) {
-    return query(query).findValuesAsText(label).stream().distinct().sorted().toList();
+    return query(query).findValuesAsString(label).stream().distinct().sorted().toList();
   }
 
   private JsonNode query(String query) {

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -36,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /// Replays the calls that were recorded between real agents of Consul 1.10.12. A reply must have
 /// the recorded fields with the recorded types, and a value wherever the recorded one has one. It
@@ -171,10 +171,10 @@ class RecordedConsulCallsTest {
             .replace('\'', '"'));
     ids.put(
         "2122d003-1795-16cc-7554-fe23bf912e6d",
-        put(server, "acl/policy", "{'Name':'tmp'}").path("ID").asText());
+        put(server, "acl/policy", "{'Name':'tmp'}").path("ID").asString());
     ids.put(
         "e193b81a-534b-f416-b8ee-9fd6ae6fbf8f",
-        put(server, "acl/role", "{'Name':'tmp'}").path("ID").asText());
+        put(server, "acl/role", "{'Name':'tmp'}").path("ID").asString());
   }
 
   private static void register(TestAgent server, String node, String id, String service) {

@@ -3,10 +3,7 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -26,6 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The catalog follows the health of an instance whose registration token no longer works. Agents
 /// have only the identity of their node, and applications only `service:write`.
@@ -125,11 +124,11 @@ class RevokedRegistrationTokenTest {
   }
 
   private static String secret(JsonNode token) {
-    return token.path("SecretID").asText();
+    return token.path("SecretID").asString();
   }
 
   private void delete(JsonNode token) {
-    String path = "/v1/acl/token/" + token.path("AccessorID").asText() + "?token=root";
+    String path = "/v1/acl/token/" + token.path("AccessorID").asString() + "?token=root";
     assertThat(server.answer("DELETE", path, "")).startsWith("200");
   }
 
@@ -137,7 +136,7 @@ class RevokedRegistrationTokenTest {
     put(
         server,
         ROOT,
-        "acl/token/" + token.path("AccessorID").asText(),
+        "acl/token/" + token.path("AccessorID").asString(),
         "{'Policies':" + policies + "}");
   }
 
@@ -155,11 +154,7 @@ class RevokedRegistrationTokenTest {
   }
 
   private static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(text);
   }
 
   /// The leader asks only after it has led for 30 s.
@@ -181,9 +176,9 @@ class RevokedRegistrationTokenTest {
 
       Await.until(
           Duration.ofMinutes(1),
-          () -> dead.check().path("Status").asText().equals("critical"),
+          () -> dead.check().path("Status").asString().equals("critical"),
           () -> "a critical check");
-      assertThat(dead.check().path("Output").asText()).contains("in gossip", "consul doctor");
+      assertThat(dead.check().path("Output").asString()).contains("in gossip", "consul doctor");
       assertThat(read("health/service/" + alive.name + "?passing")).hasSize(1);
       assertThat(read("agent/members").toString()).doesNotContain("ckv_fail");
 
@@ -207,7 +202,7 @@ class RevokedRegistrationTokenTest {
     delete(instance.registration);
 
     assertThat(instance.heartbeat(newer, "warn")).isEmpty();
-    Await.until(() -> instance.check().path("Status").asText().equals("warning"));
+    Await.until(() -> instance.check().path("Status").asString().equals("warning"));
     assertThat(instance.heartbeat(newer, "pass")).isEmpty();
     instance.await(true);
   }
@@ -223,7 +218,7 @@ class RevokedRegistrationTokenTest {
     }
 
     instance.await(false);
-    assertThat(instance.check().path("Output").asText()).contains("refused");
+    assertThat(instance.check().path("Output").asString()).contains("refused");
   }
 
   @ParameterizedTest
@@ -285,8 +280,8 @@ class RevokedRegistrationTokenTest {
       instance.await(false);
 
       assertThat(instance.heartbeat(instance.registration, "pass")).hasSize(1);
-      assertThat(instance.check().path("Status").asText()).isEqualTo("critical");
-      assertThat(instance.check().path("Notes").asText()).isEqualTo("kept");
+      assertThat(instance.check().path("Status").asString()).isEqualTo("critical");
+      assertThat(instance.check().path("Notes").asString()).isEqualTo("kept");
       assertThat(agent.get("/v1/internal/doctor?token=root")).contains("registration-refused");
 
       JsonNode newer = instance.token();
@@ -320,7 +315,7 @@ class RevokedRegistrationTokenTest {
     put(client, secret(instance.registration), maintenance + "true", "");
     instance.await(false);
     var _ = instance.heartbeat(newer, "warn");
-    assertThat(instance.check().path("Status").asText()).isEqualTo("critical");
+    assertThat(instance.check().path("Status").asString()).isEqualTo("critical");
     var _ = instance.heartbeat(newer, "pass");
 
     put(client, secret(newer), maintenance + "false", "");

@@ -3,7 +3,6 @@ package org.consulkv.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /// Runs a server and a client agent as processes at trace level, uses every kind of secret in valid
 /// and invalid requests, and searches everything that they reveal for these secrets.
@@ -242,7 +242,7 @@ class SecretsTest {
               "/v1/acl/oidc/auth-url",
               "{\"AuthMethod\":\"sso\",\"RedirectURI\":\"http://a/\"}");
       Map<String, String> redirect =
-          provider.authorize(URI.create(json.readTree(begun).path("AuthURL").asText()));
+          provider.authorize(URI.create(json.readTree(begun).path("AuthURL").asString()));
       String token =
           agent.ok(
               "POST",
@@ -250,7 +250,7 @@ class SecretsTest {
               "{\"AuthMethod\":\"sso\",\"State\":\"%s\",\"Code\":\"%s\"}"
                   .formatted(redirect.get("state"), redirect.get("code")));
       secrets.addAll(redirect.values());
-      secrets.add(json.readTree(token).path("SecretID").asText());
+      secrets.add(json.readTree(token).path("SecretID").asString());
     }
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.app.AlertRulesTest.find;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// A real Prometheus scrapes a server with the job that the Prometheus Operator generates for the
 /// chart's ServiceMonitor. A static target has the labels that Kubernetes discovery would give it.
@@ -104,7 +104,7 @@ class ServiceMonitorTest {
             .doesNotContain("\"exported_");
         List<String> panels =
             Integration.json(Files.readString(PrometheusTest.DASHBOARD))
-                .findValuesAsText("expr")
+                .findValuesAsString("expr")
                 .stream()
                 .filter(query -> query.contains("by (service)"))
                 .toList();
@@ -190,7 +190,7 @@ class ServiceMonitorTest {
   }
 
   private List<String> labels(HttpClient http, String label, String query) {
-    return query(http, query).findValuesAsText(label).stream().sorted().toList();
+    return query(http, query).findValuesAsString(label).stream().sorted().toList();
   }
 
   private JsonNode query(HttpClient http, String query) {

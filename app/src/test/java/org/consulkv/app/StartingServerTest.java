@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// A server that may lack its state blames neither the token nor the certificate of a Consul agent.
 @Isolated
@@ -108,7 +108,7 @@ class StartingServerTest {
   }
 
   private static String error(JsonNode reply) {
-    return reply.path("Error").asText();
+    return reply.path("Error").asString();
   }
 
   private TestAgent server(String name, String settings) throws IOException {

@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ProgramTier
 class TerraformTest {
@@ -139,7 +139,7 @@ class TerraformTest {
 
     consul.write("done", "");
     apply.exitsWith(0);
-    assertThat(consul.get("kv/terraform/shop?raw").at("/outputs/greeting/value").asText())
+    assertThat(consul.get("kv/terraform/shop?raw").at("/outputs/greeting/value").asString())
         .isEqualTo("hello");
     assertThat(consul.get("kv/terraform/?recurse").findValues("Session")).isEmpty();
     terraform("plan", "-detailed-exitcode").exitsWith(0);
@@ -187,7 +187,7 @@ class TerraformTest {
     delete("acl/role/", consul.call("GET", "acl/role/name/web", ""));
     delete("acl/policy/", consul.call("GET", "acl/policy/name/web", ""));
     consul.manage("DELETE", "acl/auth-method/jobs", "");
-    consul.manage("DELETE", "query/" + consul.get("query").at("/0/ID").asText(), "");
+    consul.manage("DELETE", "query/" + consul.get("query").at("/0/ID").asString(), "");
     consul.manage("DELETE", "config/service-defaults/web", "");
     consul.manage("DELETE", "config/service-intentions/db", "");
     consul.manage("PUT", "catalog/deregister", "{'Node':'db1'}");
@@ -202,7 +202,8 @@ class TerraformTest {
 
   private void delete(String path, String answer) {
     JsonNode found = Integration.json(answer.substring("200".length()));
-    consul.manage("DELETE", path + found.path(found.has("ID") ? "ID" : "AccessorID").asText(), "");
+    consul.manage(
+        "DELETE", path + found.path(found.has("ID") ? "ID" : "AccessorID").asString(), "");
   }
 
   private void useBackend(String resources) throws IOException, InterruptedException {

@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @ProgramTier
 class VaultTest {
@@ -52,11 +52,11 @@ class VaultTest {
     first.program().kill();
 
     awaitRegistered("active", second);
-    assertThat(call(second, "GET", "secret/shop/db", "").at("/data/password").asText())
+    assertThat(call(second, "GET", "secret/shop/db", "").at("/data/password").asString())
         .isEqualTo("first");
     call(second, "PUT", "secret/shop/new", "{'password':'second'}");
     assertThat(call(second, "LIST", "secret/shop", "").at("/data/keys"))
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .containsExactly("db", "new");
     assertThat(consul.output()).doesNotContain("Permission denied");
   }
@@ -68,12 +68,12 @@ class VaultTest {
     awaitRegistered("active", vault);
 
     JsonNode instance = consul.get("health/service/vault").get(0);
-    assertThat(instance.at("/Node/Node").asText()).isEqualTo("_agentless");
-    assertThat(instance.path("Checks").findValuesAsText("CheckID"))
+    assertThat(instance.at("/Node/Node").asString()).isEqualTo("_agentless");
+    assertThat(instance.path("Checks").findValuesAsString("CheckID"))
         .singleElement()
         .asString()
         .endsWith("vault-sealed-check");
-    assertThat(consul.get("session/list").findValuesAsText("Node")).containsExactly("_agentless");
+    assertThat(consul.get("session/list").findValuesAsString("Node")).containsExactly("_agentless");
 
     call(vault, "PUT", "sys/seal", "");
     consul.await(
@@ -112,8 +112,8 @@ class VaultTest {
     assertThat(use(lease, "PUT", "agent/service/register", "{'Name':'db'}")).startsWith("403");
 
     // Vault treats status 404 for a missing token as a failure; the guide has the remedy.
-    consul.manage("DELETE", "acl/token/" + lease.at("/data/accessor").asText(), "");
-    String id = lease.path("lease_id").asText();
+    consul.manage("DELETE", "acl/token/" + lease.at("/data/accessor").asString(), "");
+    String id = lease.path("lease_id").asString();
     assertThat(
             consul.send(
                 "PUT", vault.port(), "/v1/sys/leases/revoke/" + id, rootToken, "{'sync':true}"))
@@ -129,12 +129,12 @@ class VaultTest {
   }
 
   private void revoke(Vault vault, JsonNode lease) {
-    String id = lease.path("lease_id").asText();
+    String id = lease.path("lease_id").asString();
     call(vault, "PUT", "sys/leases/revoke", "{'lease_id':'" + id + "','sync':true}");
   }
 
   private String use(JsonNode lease, String method, String path, String body) {
-    String token = lease.at("/data/token").asText();
+    String token = lease.at("/data/token").asString();
     return consul.send(method, consul.agent.port, "/v1/" + path, token, body);
   }
 
@@ -164,8 +164,8 @@ class VaultTest {
         it -> it.startsWith("200"));
     if (rootToken.isEmpty()) {
       JsonNode keys = call(vault, "PUT", "sys/init", "{'secret_shares':1,'secret_threshold':1}");
-      unsealKey = keys.at("/keys/0").asText();
-      rootToken = keys.path("root_token").asText();
+      unsealKey = keys.at("/keys/0").asString();
+      rootToken = keys.path("root_token").asString();
     }
     call(vault, "PUT", "sys/unseal", "{'key':'" + unsealKey + "'}");
     awaitHealth(vault, "?standbyok=true");

@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// Consul's agents and the command line cannot treat the virtual node like a machine. In
 /// particular, `node:write` on it permits no change.
@@ -88,7 +88,7 @@ class VirtualNodeCallsTest {
     for (String name : List.of("_agentless", "_AgentLess")) {
       JsonNode reply = call(method, nodeWriter, fields.replace("@", name));
 
-      assertThat(reply.path("Error").asText() + reply.at("/Errors/0/What").asText())
+      assertThat(reply.path("Error").asString() + reply.at("/Errors/0/What").asString())
           .containsPattern("Permission denied|agentless instances");
       assertThat(virtualNode()).isEqualTo(before);
     }
@@ -182,7 +182,7 @@ class VirtualNodeCallsTest {
     JsonNode reply =
         call("Catalog.Deregister", nodeWriter, "'Node':'_agentless','ServiceID':'other'");
 
-    assertThat(reply.path("Error").asText()).isEmpty();
+    assertThat(reply.path("Error").asString()).isEmpty();
     assertThat(virtualNode()).doesNotContain("other");
   }
 

@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
@@ -13,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AclRoutesTest {
@@ -54,7 +54,7 @@ class AclRoutesTest {
         "{\"Name\":\"" + name + "\",\"Rules\":\"" + rules.replace("\"", "\\\"") + "\"}");
     return manage("PUT", "/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + name + "\"}]}")
         .get("SecretID")
-        .textValue();
+        .stringValue();
   }
 
   /// Clients read, change and write whole entries.
@@ -73,7 +73,7 @@ class AclRoutesTest {
           """)
   void takesBackWhatItReturned(String kind, String id, String body) throws IOException {
     JsonNode created = manage("PUT", "/v1/acl/" + kind, body);
-    String path = "/v1/acl/" + kind + "/" + created.get(id).textValue();
+    String path = "/v1/acl/" + kind + "/" + created.get(id).stringValue();
     assertThat(manage("GET", path, "")).isEqualTo(created);
     JsonNode updated = manage("PUT", path, created.toString());
     assertThat(updated.get("Hash")).isEqualTo(created.get("Hash"));
@@ -90,7 +90,7 @@ class AclRoutesTest {
     JsonNode role =
         manage("PUT", "/v1/acl/role", "{\"Name\":\"r\",\"Policies\":[{\"Name\":\"by-name\"}]}");
     assertThat(manage("GET", "/v1/acl/role/name/R", "")).isEqualTo(role);
-    assertThat(manage("GET", "/v1/acl/roles?policy=" + policy.get("ID").textValue(), ""))
+    assertThat(manage("GET", "/v1/acl/roles?policy=" + policy.get("ID").stringValue(), ""))
         .containsExactly(role);
     assertThat(manage("GET", "/v1/acl/roles?policy=" + NOBODY, "")).isEmpty();
   }
@@ -150,10 +150,10 @@ class AclRoutesTest {
             "/v1/acl/token",
             "{\"Policies\":[{\"Name\":\"ex1\"}],\"Roles\":[{\"Name\":\"ex2\"}]}");
     JsonNode expanded =
-        manage("GET", "/v1/acl/token/" + token.get("AccessorID").textValue() + "?expanded", "");
+        manage("GET", "/v1/acl/token/" + token.get("AccessorID").stringValue() + "?expanded", "");
     assertThat(expanded.get("ExpandedPolicies")).hasSize(1);
-    assertThat(expanded.at("/ExpandedPolicies/0/Rules").textValue()).contains("operator");
-    assertThat(expanded.at("/ExpandedRoles/0/Name").textValue()).isEqualTo("ex2");
+    assertThat(expanded.at("/ExpandedPolicies/0/Rules").stringValue()).contains("operator");
+    assertThat(expanded.at("/ExpandedRoles/0/Name").stringValue()).isEqualTo("ex2");
   }
 
   @Test

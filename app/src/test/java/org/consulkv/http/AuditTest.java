@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,8 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class AuditTest {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -44,7 +44,7 @@ class AuditTest {
         }
       }
     }
-    events.removeIf(event -> !event.path("stage").asText().equals("Operation" + stage));
+    events.removeIf(event -> !event.path("stage").asString().equals("Operation" + stage));
     return events;
   }
 
@@ -56,7 +56,7 @@ class AuditTest {
                     "/request/endpoint",
                     "/response/status",
                     "/response/outcome")
-                .map(field -> event.at(field).asText())
+                .map(field -> event.at(field).asString())
                 .collect(Collectors.joining(" ")))
         .toList();
   }
@@ -70,12 +70,14 @@ class AuditTest {
     }
     assertThat(outcomes()).containsExactly("DELETE /v1/kv/\"é 200 success");
     JsonNode event = events("Complete").getFirst();
-    assertThat(event.at("/auth/accessor_id").asText()).isEqualTo(token.path("AccessorID").asText());
-    assertThat(event.at("/request/remote_addr").asText()).startsWith("127.0.0.1:");
+    assertThat(event.at("/auth/accessor_id").asString())
+        .isEqualTo(token.path("AccessorID").asString());
+    assertThat(event.at("/request/remote_addr").asString()).startsWith("127.0.0.1:");
     assertThat(event.at("/request/query_params").toString())
         .isEqualTo("{\"recurse\":\"\",\"token\":\"<hidden>\"}");
-    assertThat(Instant.parse(event.path("timestamp").asText())).isAfter(Instant.EPOCH);
-    assertThat(events("Start").getFirst().path("id").asText()).isEqualTo(event.path("id").asText());
+    assertThat(Instant.parse(event.path("timestamp").asString())).isAfter(Instant.EPOCH);
+    assertThat(events("Start").getFirst().path("id").asString())
+        .isEqualTo(event.path("id").asString());
   }
 
   @Test
@@ -85,7 +87,7 @@ class AuditTest {
       id = api.send(MANAGEMENT, "PUT", "/v1/kv/a", "").header("X-Consul-Request-Id");
     }
 
-    assertThat(events("Complete").getFirst().at("/request/request_id").asText())
+    assertThat(events("Complete").getFirst().at("/request/request_id").asString())
         .hasSize(32)
         .isEqualTo(id);
   }
@@ -108,7 +110,7 @@ class AuditTest {
     try (RunningApi api = start("best-effort", false)) {
       api.send(MANAGEMENT, "PUT", "/v1/kv/a?http=http://me:p@ss@host/a@b", "");
     }
-    assertThat(events("Complete").getFirst().at("/request/query_params/http").asText())
+    assertThat(events("Complete").getFirst().at("/request/query_params/http").asString())
         .isEqualTo("http://<hidden>@host/a@b");
   }
 
@@ -130,7 +132,7 @@ class AuditTest {
     assertThat(outcomes())
         .containsExactly(
             "GET /v1/kv/a 403 denied", "PUT /v1/event/fire/e 500 denied", "PUT /v1/txn 409 denied");
-    assertThat(events("Complete").getLast().at("/resources/0").asText())
+    assertThat(events("Complete").getLast().at("/resources/0").asString())
         .isEqualTo("delete-tree key:a/");
   }
 
@@ -142,7 +144,7 @@ class AuditTest {
       api.send("", "PUT", "/v1/catalog/deregister", "{\"Node\":\"n\"}");
     }
     assertThat(events("Complete"))
-        .map(event -> event.at("/resources/0").asText())
+        .map(event -> event.at("/resources/0").asString())
         .containsExactly("policy:p", "service:web", "node:n");
   }
 
@@ -219,7 +221,7 @@ class AuditTest {
       api.send("", "POST", "/v1/acl/login", "{\"AuthMethod\":\"ci\",\"BearerToken\":\"x\"}");
     }
     assertThat(outcomes()).endsWith("POST /v1/acl/login 403 denied");
-    assertThat(events("Complete").getLast().at("/resources/0").asText())
+    assertThat(events("Complete").getLast().at("/resources/0").asString())
         .isEqualTo("auth-method:ci");
   }
 }

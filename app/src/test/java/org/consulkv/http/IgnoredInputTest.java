@@ -2,8 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// No parameter or field is silently without effect. The operations and parameters come from the
 /// OpenAPI document, so none can be forgotten.
@@ -102,7 +102,7 @@ class IgnoredInputTest {
 
   private record Operation(String id, String method, String path, List<JsonNode> parameters) {
     List<String> names() {
-      return parameters.stream().map(it -> it.path("name").asText()).toList();
+      return parameters.stream().map(it -> it.path("name").asString()).toList();
     }
   }
 
@@ -113,10 +113,10 @@ class IgnoredInputTest {
       for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
         List<JsonNode> parameters = new ArrayList<>();
         method.getValue().path("parameters").forEach(parameters::add);
-        parameters.removeIf(it -> !it.path("in").asText().equals("query"));
+        parameters.removeIf(it -> !it.path("in").asString().equals("query"));
         operations.add(
             new Operation(
-                method.getValue().path("operationId").asText(),
+                method.getValue().path("operationId").asString(),
                 method.getKey().toUpperCase(Locale.ROOT),
                 path.getKey()
                     .replace("{kind}", "service-defaults")
@@ -228,7 +228,7 @@ class IgnoredInputTest {
     Map<String, String> values = Map.of("at", "now", "enable", "false", "by", "source");
     List<String> pairs = new ArrayList<>();
     for (JsonNode parameter : operation.parameters) {
-      String other = parameter.path("name").asText();
+      String other = parameter.path("name").asString();
       boolean lists =
           other.equals("recurse") && operation.method.equals("GET") && !name.equals("raw");
       lists |= other.equals("keys") && name.matches("sep[ae]rator");

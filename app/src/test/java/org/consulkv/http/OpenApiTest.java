@@ -2,8 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +21,8 @@ import org.consulkv.http.schema.Parameter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Keeps the description complete. `tests/interop/openapi/check` compares it with the recorded
 /// scenarios.
@@ -83,7 +83,7 @@ class OpenApiTest {
     missing.removeIf(UNAVAILABLE.asMatchPredicate());
 
     assertThat(missing).as("methods without Route.describe").isEmpty();
-    assertThat(paths.findValuesAsText("operationId")).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(paths.findValuesAsString("operationId")).isNotEmpty().doesNotHaveDuplicates();
   }
 
   @Test
@@ -121,7 +121,7 @@ class OpenApiTest {
 
   @Test
   void everyParameterIsTakenByARoute() {
-    assertThat(paths.findValuesAsText("description"))
+    assertThat(paths.findValuesAsString("description"))
         .containsAll(Stream.of(Parameter.values()).map(Parameter::description).toList());
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.testkit.docs.IntegrationsGuide;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// The policies of docs/guides/integrations.md, with the requests of their programs.
 ///
@@ -85,7 +85,7 @@ class ProgramPoliciesTest {
         if (!expected) {
           failures.add(request + " -> " + answer.status() + " " + answer.text());
         } else if (words[0].equals("ID")) {
-          session = new ObjectMapper().readTree(answer.text()).get("ID").textValue();
+          session = new ObjectMapper().readTree(answer.text()).get("ID").stringValue();
         }
       }
     }

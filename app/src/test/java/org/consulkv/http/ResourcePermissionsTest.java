@@ -247,12 +247,12 @@ class ResourcePermissionsTest {
         StreamClient.JSON
             .readTree(send(token, "GET acl/token/self", "").text())
             .path("AccessorID")
-            .asText();
+            .asString();
     String hash =
         StreamClient.JSON
             .readTree(manage("GET agent/service/local", ""))
             .path("ContentHash")
-            .asText();
+            .asString();
     try (RawClient client = API.client()) {
       // Pipelined: the second request starts as soon as the first is answered.
       client.send(
@@ -289,7 +289,7 @@ class ResourcePermissionsTest {
   @CsvSource({"AccessorID, SecretID", "SecretID, AccessorID"})
   void refusesASecretThatIsTheAccessorOfAnotherToken(String existing, String asked)
       throws IOException {
-    String id = StreamClient.JSON.readTree(manage("PUT acl/token", "{}")).path(existing).asText();
+    String id = StreamClient.JSON.readTree(manage("PUT acl/token", "{}")).path(existing).asString();
     assertThat(
             send(RunningApi.MANAGEMENT, "PUT acl/token", "{'" + asked + "':'" + id + "'}").text())
         .contains(asked + " is already in use");

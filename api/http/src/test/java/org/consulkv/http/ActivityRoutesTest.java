@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Instant;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class ActivityRoutesTest {
@@ -72,7 +72,7 @@ class ActivityRoutesTest {
             String.join(
                 "/",
                 List.of("Kind", "Node", "ServiceName", "Key").stream()
-                    .map(name -> row.path(name).asText())
+                    .map(name -> row.path(name).asString())
                     .toList()))
         .toList();
   }
@@ -89,8 +89,9 @@ class ActivityRoutesTest {
 
     JsonNode row = page(MANAGEMENT, "since=1h&" + filter("Failure == true")).path("Rows").get(0);
 
-    assertThat(Instant.parse(row.path("Time").asText())).isAfter(before);
-    assertThat(List.of("CheckID", "From", "To", "Reason").stream().map(it -> row.path(it).asText()))
+    assertThat(Instant.parse(row.path("Time").asString())).isAfter(before);
+    assertThat(
+            List.of("CheckID", "From", "To", "Reason").stream().map(it -> row.path(it).asString()))
         .containsExactly("web", "passing", "critical", "why");
     assertThat(rows(MANAGEMENT, "until=1h")).isEmpty();
   }
@@ -137,7 +138,7 @@ class ActivityRoutesTest {
          "Output": "HTTP GET http://me:secret@h/ready?api_key=secret: 503"}}
         """);
 
-    assertThat(page(MANAGEMENT, filter("Failure == true")).findValuesAsText("Reason"))
+    assertThat(page(MANAGEMENT, filter("Failure == true")).findValuesAsString("Reason"))
         .containsExactly("HTTP GET http://h/ready?...: 503");
     assertThat(rows(MANAGEMENT, filter("Reason contains secret"))).isEmpty();
   }
@@ -150,8 +151,8 @@ class ActivityRoutesTest {
     JsonNode first = page(MANAGEMENT, instances);
     JsonNode latest = page(MANAGEMENT, instances + "&latest");
 
-    assertThat(first.findValuesAsText("ServiceName")).containsExactly("a", "b");
-    assertThat(latest.findValuesAsText("ServiceName")).containsExactly("b", "c");
+    assertThat(first.findValuesAsString("ServiceName")).containsExactly("a", "b");
+    assertThat(latest.findValuesAsString("ServiceName")).containsExactly("b", "c");
     assertThat(List.of(first, latest))
         .allMatch(it -> it.path("More").asBoolean() && !it.path("Gap").asBoolean());
     assertThat(rows(MANAGEMENT, instances + "&after=" + first.path("Next")))
@@ -203,7 +204,7 @@ class ActivityRoutesTest {
                     "session/create",
                     "{\"Node\": \"a\", \"Name\": \"secret\", \"NodeChecks\": []}"))
             .path("ID")
-            .asText();
+            .asString();
     put("kv/locks/a?acquire=" + session, "");
     put("session/destroy/" + session, "");
     String token = api.token("key_prefix \"locks/\" { policy = \"read\" }");
@@ -235,7 +236,7 @@ class ActivityRoutesTest {
                           "{\"Node\": \"a\", \"NodeChecks\": []}")
                       .text())
               .path("ID")
-              .asText();
+              .asString();
       strict.send(MANAGEMENT, "PUT", "/v1/kv/locks/a?acquire=" + session, "");
       strict.send(MANAGEMENT, "PUT", "/v1/session/destroy/" + session, "");
       String reader = strict.token("key_prefix \"\" { policy = \"read\" }");
@@ -296,13 +297,13 @@ class ActivityRoutesTest {
     JsonNode page = page(MANAGEMENT, failures + "&index=1000&wait=10m&after=" + position);
 
     assertThat(page.path("Gap").asBoolean()).isTrue();
-    assertThat(page.findValuesAsText("ServiceName")).containsExactly("web");
+    assertThat(page.findValuesAsString("ServiceName")).containsExactly("web");
     assertThat(page(MANAGEMENT, "after=" + page.path("Next")).path("Gap").asBoolean()).isFalse();
     String target = "/v1/activity?token=" + MANAGEMENT + "&" + failures;
     try (var stream =
         new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + position)) {
       stream.next("gap");
-      assertThat(stream.next("activity").at("/Row/ServiceName").asText()).isEqualTo("web");
+      assertThat(stream.next("activity").at("/Row/ServiceName").asString()).isEqualTo("web");
     }
   }
 
@@ -322,7 +323,7 @@ class ActivityRoutesTest {
 
       report("a", "web", "critical");
 
-      assertThat(StreamClient.JSON.readTree(client.answer().text()).findValuesAsText("To"))
+      assertThat(StreamClient.JSON.readTree(client.answer().text()).findValuesAsString("To"))
           .containsExactly("critical");
     }
   }
@@ -334,25 +335,25 @@ class ActivityRoutesTest {
     report("a", "web", "warning");
     String id;
     try (var stream = new StreamClient(api.client(), target, NDJSON)) {
-      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("warning");
+      assertThat(stream.next("activity").at("/Row/To").asString()).isEqualTo("warning");
       Await.until(() -> api.parked() == 1);
       report("a", "db", "critical");
       report("a", "web", "critical");
       JsonNode event = stream.next("activity");
-      assertThat(event.at("/Row/To").asText()).isEqualTo("critical");
-      id = event.path("ID").asText();
+      assertThat(event.at("/Row/To").asString()).isEqualTo("critical");
+      id = event.path("ID").asString();
     }
     report("a", "web", "passing");
 
     try (var stream =
         new StreamClient(api.client(), target + "&since=1ms", NDJSON, "Last-Event-ID: " + id)) {
-      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("passing");
+      assertThat(stream.next("activity").at("/Row/To").asString()).isEqualTo("passing");
     }
     api.server.writes().propose(new ActivityCommand.Prune(Long.MAX_VALUE, 1000)).join();
     try (var stream = new StreamClient(api.client(), target, NDJSON, "Last-Event-ID: " + id)) {
       stream.next("gap");
       report("a", "web", "warning");
-      assertThat(stream.next("activity").at("/Row/To").asText()).isEqualTo("warning");
+      assertThat(stream.next("activity").at("/Row/To").asString()).isEqualTo("warning");
     }
   }
 

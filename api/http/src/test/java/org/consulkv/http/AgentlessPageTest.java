@@ -3,11 +3,11 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class AgentlessPageTest {
   private final RunningApi api = RunningApi.secured();
@@ -33,7 +33,7 @@ class AgentlessPageTest {
   }
 
   private static List<String> ids(JsonNode page) {
-    return page.get("Rows").valueStream().map(row -> row.at("/Service/ID").asText()).toList();
+    return page.get("Rows").valueStream().map(row -> row.at("/Service/ID").asString()).toList();
   }
 
   @Test

@@ -2,8 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
@@ -15,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrowsingRoutesTest {
@@ -80,7 +80,7 @@ class BrowsingRoutesTest {
     "entries?prefix=a/b&after=a/b/1, a/b/2 a/b0"
   })
   void listsKeys(String target, String keys) throws IOException {
-    assertThat(String.join(" ", json(RunningApi.MANAGEMENT, target).findValuesAsText("Key")))
+    assertThat(String.join(" ", json(RunningApi.MANAGEMENT, target).findValuesAsString("Key")))
         .isEqualTo(keys);
   }
 
@@ -97,7 +97,7 @@ class BrowsingRoutesTest {
     put("/v1/kv/b/long", "x".repeat(400_000));
     try {
       JsonNode row = json(RunningApi.MANAGEMENT, "folder?prefix=b/").path("Rows").path(0);
-      assertThat(row.path("Preview").asText()).isEqualTo("x".repeat(100) + "…");
+      assertThat(row.path("Preview").asString()).isEqualTo("x".repeat(100) + "…");
       assertThat(row.path("Last").path("Index").asLong())
           .isEqualTo(api.store.snapshot().lastIndex(KvTable.TABLE));
     } finally {
@@ -115,10 +115,10 @@ class BrowsingRoutesTest {
   @Test
   void neitherListsNorCountsNorSearchesKeysThatTheCallerMayNotRead() throws IOException {
     String token = api.token("key \"a/b/2\" { policy = \"read\" }");
-    assertThat(json(token, "folder?prefix=a/").findValuesAsText("Key")).containsExactly("a/b/");
+    assertThat(json(token, "folder?prefix=a/").findValuesAsString("Key")).containsExactly("a/b/");
     assertThat(json(token, "folder?search=value&values").path("Total").asInt()).isEqualTo(1);
-    assertThat(json(token, "entries?prefix=").findValuesAsText("Key")).containsExactly("a/b/2");
-    assertThat(json(token, "entries?index=1").findValuesAsText("Key")).containsExactly("a/b/2");
+    assertThat(json(token, "entries?prefix=").findValuesAsString("Key")).containsExactly("a/b/2");
+    assertThat(json(token, "entries?index=1").findValuesAsString("Key")).containsExactly("a/b/2");
   }
 
   @Test
@@ -128,19 +128,19 @@ class BrowsingRoutesTest {
     put("/v1/kv-health/a/b/bound", "{\"Checks\": [{\"Node\": \"N\", \"CheckID\": \"db\"}]}");
     try {
       JsonNode all = json(RunningApi.MANAGEMENT, "folder?failing");
-      assertThat(all.findValuesAsText("Key")).containsExactly("a/b/bound");
-      assertThat(all.findValuesAsText("TTL")).containsExactly("1h0m0s");
-      assertThat(all.findValuesAsText("Cause")).containsExactly("db is slow");
-      assertThat(json(RunningApi.MANAGEMENT, "entries?prefix=").findValuesAsText("CheckID"))
+      assertThat(all.findValuesAsString("Key")).containsExactly("a/b/bound");
+      assertThat(all.findValuesAsString("TTL")).containsExactly("1h0m0s");
+      assertThat(all.findValuesAsString("Cause")).containsExactly("db is slow");
+      assertThat(json(RunningApi.MANAGEMENT, "entries?prefix=").findValuesAsString("CheckID"))
           .containsExactly("db");
 
       String token = api.token("key_prefix \"\" { policy = \"read\" }");
       JsonNode folder = json(token, "folder?prefix=a/b/");
-      assertThat(folder.findValuesAsText("Status")).containsExactly("warning");
-      assertThat(folder.findValuesAsText("Cause")).isEmpty();
+      assertThat(folder.findValuesAsString("Status")).containsExactly("warning");
+      assertThat(folder.findValuesAsString("Cause")).isEmpty();
       JsonNode entries = json(token, "entries?prefix=");
-      assertThat(entries.findValuesAsText("CheckID")).isEmpty();
-      assertThat(entries.findValuesAsText("Filtered")).containsExactly("true");
+      assertThat(entries.findValuesAsString("CheckID")).isEmpty();
+      assertThat(entries.findValuesAsString("Filtered")).containsExactly("true");
     } finally {
       put("/v1/txn", "[{\"KV\": {\"Verb\": \"delete\", \"Key\": \"a/b/bound\"}}]");
     }
@@ -169,11 +169,11 @@ class BrowsingRoutesTest {
   void summarizesOnlyServicesAndNodesThatTheCallerMayRead() throws IOException {
     String web = "service \"web\" { policy = \"read\" }";
     JsonNode health = json(api.token(web + " node \"N\" { policy = \"read\" }"), "health?stale");
-    assertThat(health.path("Services").findValuesAsText("Warning")).containsExactly("1");
+    assertThat(health.path("Services").findValuesAsString("Warning")).containsExactly("1");
     assertThat(health.path("Nodes").findValues("Instances"))
         .map(JsonNode::toString)
         .containsExactly("{\"Passing\":0,\"Warning\":1,\"Critical\":0,\"Maintenance\":0}");
-    assertThat(health.path("Failures").findValuesAsText("Output")).containsExactly("web is slow");
-    assertThat(json(api.token(web), "health?stale").findValuesAsText("Name")).isEmpty();
+    assertThat(health.path("Failures").findValuesAsString("Output")).containsExactly("web is slow");
+    assertThat(json(api.token(web), "health?stale").findValuesAsString("Name")).isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.io.ByteArrayInputStream;
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /// Compares streams of changes with a list of all changes. Watchers read at random times, and
 /// reconnect to any of two servers and a client agent. The servers have short change logs, lose
@@ -143,7 +143,7 @@ class ChangeStreamModelTest {
     for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
       others.add(new StreamClient(RawClient.to(address), target, StreamClient.NDJSON));
       others.getLast().next("reset");
-      id = others.getLast().next("sync").path("ID").asText();
+      id = others.getLast().next("sync").path("ID").asString();
     }
     Await.until(() -> server.blockingQueries().parked() == others.size());
     var loop = new CompletableFuture<EventExecutor>();
@@ -228,14 +228,14 @@ class ChangeStreamModelTest {
     try (RawClient client = RawClient.to(agents.getFirst().addresses().getFirst())) {
       for (JsonNode entry :
           StreamClient.JSON.readTree(client.get("/v1/kv/" + prefix + "?recurse").answer().text())) {
-        values.put(entry.path("Key").asText(), valueOf(entry));
+        values.put(entry.path("Key").asString(), valueOf(entry));
       }
     }
     return values;
   }
 
   private static String valueOf(JsonNode entry) {
-    return new String(Base64.getDecoder().decode(entry.path("Value").asText()), UTF_8);
+    return new String(Base64.getDecoder().decode(entry.path("Value").asString()), UTF_8);
   }
 
   private final class Watcher {
@@ -270,13 +270,13 @@ class ChangeStreamModelTest {
       List<Expected> all = history.stream().filter(one -> one.key().startsWith(prefix)).toList();
       for (int i = 0; i < events && (lastId.equals("0") || seen < all.size()); i++) {
         JsonNode event = stream.next();
-        String id = event.path("ID").asText();
-        switch (event.path("Type").asText()) {
+        String id = event.path("ID").asString();
+        switch (event.path("Type").asString()) {
           case "reset" -> reset();
           case "sync" -> sync(upTo(indexOf(id), all));
           case "heartbeat" -> assertThat(upTo(indexOf(id), all)).hasSize(seen);
-          case "put" -> mirror.put(event.path("Key").asText(), valueOf(event));
-          case "delete" -> mirror.remove(event.path("Key").asText());
+          case "put" -> mirror.put(event.path("Key").asString(), valueOf(event));
+          case "delete" -> mirror.remove(event.path("Key").asString());
           default -> throw new AssertionError(event);
         }
         if (event.has("Key") && !id.equals("0")) {
@@ -308,7 +308,10 @@ class ChangeStreamModelTest {
       long at = event.path("Index").asLong();
       assertThat(
               new Expected(
-                  at, event.path("Key").asText(), valueOf(event), event.path("PrevIndex").asLong()))
+                  at,
+                  event.path("Key").asString(),
+                  valueOf(event),
+                  event.path("PrevIndex").asLong()))
           .isEqualTo(all.get(seen));
       assertThat(event.path("Position").asInt()).isEqualTo(seen - upTo(at - 1, all).size());
       seen++;

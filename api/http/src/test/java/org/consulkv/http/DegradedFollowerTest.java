@@ -125,7 +125,7 @@ class DegradedFollowerTest {
       assertThat(stream.nextState()).isEmpty();
       Await.until(() -> agents.following.blockingQueries().parked() == 1);
       putOnBothServers("s/first");
-      assertThat(stream.next("put").path("Key").asText()).isEqualTo("s/first");
+      assertThat(stream.next("put").path("Key").asString()).isEqualTo("s/first");
 
       agents.following.replica().recordRelayed(Long.MAX_VALUE);
       agents.log.fallBehind();
@@ -133,7 +133,7 @@ class DegradedFollowerTest {
       Await.until(() -> !agents.network.calls().isEmpty());
       putOnBothServers("s/second");
 
-      assertThat(stream.next("put").path("Key").asText()).isEqualTo("s/second");
+      assertThat(stream.next("put").path("Key").asString()).isEqualTo("s/second");
     }
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class EventStreamTest {
@@ -63,7 +63,7 @@ class EventStreamTest {
     JsonNode event = stream.next("result");
     RawClient.Answer read = API.send("", "GET", "/v1/kv/one", "");
     assertThat(event.path("Result")).isEqualTo(StreamClient.JSON.readTree(read.text()));
-    assertThat(event.path("Index").asText()).isEqualTo(read.header("x-consul-index"));
+    assertThat(event.path("Index").asString()).isEqualTo(read.header("x-consul-index"));
   }
 
   @Test
@@ -94,7 +94,7 @@ class EventStreamTest {
         StreamClient.JSON
             .readTree(SECURED.send(secret, "GET", "/v1/acl/token/self", "").text())
             .path("AccessorID")
-            .asText();
+            .asString();
     SECURED
         .server
         .gateway()
@@ -165,7 +165,7 @@ class EventStreamTest {
     assertThat(first.path("Result")).hasSize(3);
     resumed.next("heartbeat");
     put(CLUSTER.otherDatacenter, "kv/far/3", "");
-    assertThat(changes.next("put").path("Key").asText()).isEqualTo("far/3");
+    assertThat(changes.next("put").path("Key").asString()).isEqualTo("far/3");
     assertThat(resumed.next("result").path("Result")).hasSize(4);
   }
 
@@ -188,7 +188,7 @@ class EventStreamTest {
       assertThat(event.path("PrevIndex").asLong()).isEqualTo(index);
       index = event.path("Index").asLong();
     }
-    assertThat(slow.next("put").path("ID").asText()).isEqualTo("0");
+    assertThat(slow.next("put").path("ID").asString()).isEqualTo("0");
     slow.next("sync");
   }
 
@@ -206,7 +206,7 @@ class EventStreamTest {
     put(SECURED, "txn", "[" + set + "b\"}}," + set + "a\"}}," + set + "c\"}}]");
     JsonNode visible = changes.next("put");
     assertThat(visible.toString()).contains("\"app/a\"", "\"Position\":0,\"Last\":true");
-    String resume = "Last-Event-ID: " + visible.path("ID").asText();
+    String resume = "Last-Event-ID: " + visible.path("ID").asString();
     open(SECURED.client(), target + "&recurse", NDJSON, resume).next("heartbeat");
     StreamClient keys = open(SECURED.client(), target + "&keys", NDJSON);
     assertThat(keys.next("result").toString())
@@ -215,7 +215,7 @@ class EventStreamTest {
     Await.until(() -> SECURED.parked() == 3);
     put(
         SECURED,
-        "acl/policy/" + token.at("/Policies/0/ID").asText(),
+        "acl/policy/" + token.at("/Policies/0/ID").asString(),
         "{\"Name\":\"other\",\"Rules\":\"key \\\"app/b\\\" { policy = \\\"read\\\" }\"}");
     assertThat(changes.nextState()).containsExactly("app/b");
     assertThat(keys.next("result").path("Result")).hasToString("[\"app/b\"]");
@@ -223,7 +223,10 @@ class EventStreamTest {
         .containsExactly("app/b");
 
     SECURED.send(
-        RunningApi.MANAGEMENT, "DELETE", "/v1/acl/token/" + token.path("AccessorID").asText(), "");
+        RunningApi.MANAGEMENT,
+        "DELETE",
+        "/v1/acl/token/" + token.path("AccessorID").asString(),
+        "");
     put(SECURED, "kv/app/b", "after the revocation");
     for (StreamClient stream : List.of(changes, keys)) {
       assertThat(stream.next("error").path("Status").asInt()).isEqualTo(403);
@@ -237,11 +240,11 @@ class EventStreamTest {
     String self = "/v1/acl/token/self?token=" + SECURED.token("operator = \"read\"");
     Await.until(() -> SECURED.parked() == 0);
     StreamClient stream = open(SECURED.client(), self, NDJSON);
-    String path = "acl/token/" + stream.next("result").at("/Result/AccessorID").asText();
+    String path = "acl/token/" + stream.next("result").at("/Result/AccessorID").asString();
     Await.until(() -> SECURED.parked() == 1);
 
     put(SECURED, path, "{\"Description\":\"changed\"}");
-    assertThat(stream.next("result").at("/Result/Description").asText()).isEqualTo("changed");
+    assertThat(stream.next("result").at("/Result/Description").asString()).isEqualTo("changed");
 
     SECURED.send(RunningApi.MANAGEMENT, "DELETE", "/v1/" + path, "");
     assertThat(stream.next("error").path("Status").asInt()).isEqualTo(403);

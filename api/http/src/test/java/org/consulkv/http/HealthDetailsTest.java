@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.TestInstance.Lifecycle.PER_CLASS;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
 import org.consulkv.server.format.json.JsonDecodeException;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// The changes of checks in `/v1/health`.
 @TestInstance(PER_CLASS)
@@ -67,10 +67,10 @@ class HealthDetailsTest {
 
     JsonNode found = read(path + "?details");
 
-    assertThat(found.findValue("Changes").findValuesAsText("Output"))
+    assertThat(found.findValue("Changes").findValuesAsString("Output"))
         .containsExactly("refused", "fine");
     assertThat(found.findValue("ChangeCount").asInt()).isEqualTo(2);
-    assertThat(found.findValue("Output").asText()).isEqualTo("timeout");
+    assertThat(found.findValue("Output").asString()).isEqualTo("timeout");
     assertThat(found.findValue("Since"))
         .isEqualTo(before.findValue("Since"))
         .isEqualTo(found.findValue("Changes").at("/0/Time"));
@@ -82,7 +82,7 @@ class HealthDetailsTest {
     report("web", "passing", "");
     put("txn", "[{'Check':{'Verb':'set','Check':{'Node':'n','CheckID':'t','Status':'warning'}}}]");
 
-    assertThat(Instant.parse(read("state/warning?details").at("/0/Since").asText()))
+    assertThat(Instant.parse(read("state/warning?details").at("/0/Since").asString()))
         .isAfter(Instant.EPOCH);
   }
 
@@ -109,7 +109,7 @@ class HealthDetailsTest {
 
     report("web", "critical", "public");
 
-    assertThat(read("node/n?details").findValuesAsText("Output"))
+    assertThat(read("node/n?details").findValuesAsString("Output"))
         .containsExactly("public", "public");
   }
 }

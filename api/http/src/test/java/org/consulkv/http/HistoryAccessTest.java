@@ -6,7 +6,6 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 import static org.consulkv.http.StreamClient.JSON;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class HistoryAccessTest {
@@ -66,7 +66,7 @@ class HistoryAccessTest {
   /// @param id empty to create a policy, or a slash and its ID
   private String policy(String id, String name, String rules) throws IOException {
     String body = JSON.writeValueAsString(Map.of("Name", name, "Rules", rules));
-    return "/" + send("PUT", "acl/policy" + id, body).path("ID").asText();
+    return "/" + send("PUT", "acl/policy" + id, body).path("ID").asString();
   }
 
   /// Replaces one secret and deletes another, and returns an index at which both existed.
@@ -87,9 +87,9 @@ class HistoryAccessTest {
     policy("", "read", READ);
     String deny = policy("", "deny", way.equals("regained") ? "" : DENY);
     String role = "{\"Name\":\"r\",\"Policies\":[{\"Name\":\"deny\"}]}";
-    String roleId = send("PUT", "acl/role", role).path("ID").asText();
+    String roleId = send("PUT", "acl/role", role).path("ID").asString();
     JsonNode created = send("PUT", "acl/token", "{" + READING + "," + ROLE + "}");
-    String token = created.path("SecretID").asText();
+    String token = created.path("SecretID").asString();
     if (way.equals("regained")) {
       policy(deny, "deny", DENY);
     }
@@ -98,7 +98,7 @@ class HistoryAccessTest {
     switch (way) {
       case "new token" -> token = api.token(Duration.ZERO, "read");
       case "token" ->
-          send("PUT", "acl/token/" + created.path("AccessorID").asText(), "{" + READING + "}");
+          send("PUT", "acl/token/" + created.path("AccessorID").asString(), "{" + READING + "}");
       case "anonymous" -> {
         send("PUT", "acl/token/" + ANONYMOUS, "{" + READING + "}");
         token = "";
@@ -211,17 +211,17 @@ class HistoryAccessTest {
   @Test
   void editsThatGrantNothingKeepTheHistory() throws IOException {
     String policy = policy("", "read", READ);
-    String role = send("PUT", "acl/role", "{\"Name\":\"r\"," + READING + "}").path("ID").asText();
+    String role = send("PUT", "acl/role", "{\"Name\":\"r\"," + READING + "}").path("ID").asString();
     JsonNode token = send("PUT", "acl/token", "{" + ROLE + "}");
     long at = replaceSecrets();
 
     for (String text : List.of("\"Description\":\"one\",", "\"Description\":\"two\",")) {
-      send("PUT", "acl/token/" + token.path("AccessorID").asText(), "{" + text + ROLE + "}");
+      send("PUT", "acl/token/" + token.path("AccessorID").asString(), "{" + text + ROLE + "}");
       send("PUT", "acl/role/" + role, "{\"Name\":\"r\"," + text + READING + "}");
     }
     policy(policy, "renamed", READ);
 
-    assertThat(get(token.path("SecretID").asText(), "kv/app/pw?raw&at=" + at).text())
+    assertThat(get(token.path("SecretID").asString(), "kv/app/pw?raw&at=" + at).text())
         .isEqualTo("secret");
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class KeyHealthReadsTest {
@@ -55,7 +55,7 @@ class KeyHealthReadsTest {
   }
 
   private List<String> names(String target) throws IOException {
-    return json(target).findValuesAsText("Key");
+    return json(target).findValuesAsString("Key");
   }
 
   private static String filter(String expression) {
@@ -135,8 +135,8 @@ class KeyHealthReadsTest {
     assertThat(get("kv/p/c?details").text()).doesNotContain("Health");
     assertThat(get("kv/p/?recurse&details").text()).doesNotContain("Definition", "Changes");
     JsonNode health = json("kv/p/b?details").at("/0/Health");
-    assertThat(health.path("Status").asText()).isEqualTo("warning");
-    assertThat(health.at("/Checks/0/Output").asText()).isEqualTo("output of slow");
+    assertThat(health.path("Status").asString()).isEqualTo("warning");
+    assertThat(health.at("/Checks/0/Output").asString()).isEqualTo("output of slow");
   }
 
   @Test
@@ -147,10 +147,11 @@ class KeyHealthReadsTest {
 
     assertThat(all.findValues("Value")).isEmpty();
     assertThat(all.get(2)).hasToString("{\"Key\":\"p/c\",\"Status\":\"passing\",\"Checks\":[]}");
-    assertThat(all.at("/3/Checks/0/Output").asText()).isEqualTo("The check is not in the catalog");
-    assertThat(all.at("/4/DeleteAfter").asText()).isEqualTo("10m0s");
-    assertThat(all.at("/4/Checks/0/Definition/HTTP").asText()).isEqualTo("http://target");
-    assertThat(all.at("/4/Checks/0/Changes").findValuesAsText("Status"))
+    assertThat(all.at("/3/Checks/0/Output").asString())
+        .isEqualTo("The check is not in the catalog");
+    assertThat(all.at("/4/DeleteAfter").asString()).isEqualTo("10m0s");
+    assertThat(all.at("/4/Checks/0/Definition/HTTP").asString()).isEqualTo("http://target");
+    assertThat(all.at("/4/Checks/0/Changes").findValuesAsString("Status"))
         .containsExactly("passing", "critical");
     assertThat(json("kv-health/p/own").get(0)).isEqualTo(all.get(4));
     assertThat(get("kv-health/p/").status()).isEqualTo(404);

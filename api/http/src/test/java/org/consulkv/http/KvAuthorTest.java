@@ -3,9 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.http.listener.RawClient.Answer;
@@ -13,6 +10,8 @@ import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The names and messages in the key history.
 class KvAuthorTest {
@@ -30,11 +29,7 @@ class KvAuthorTest {
   }
 
   private static JsonNode json(Answer answer) {
-    try {
-      return new ObjectMapper().readTree(answer.text());
-    } catch (IOException e) {
-      throw new AssertionError(answer.text(), e);
-    }
+    return new ObjectMapper().readTree(answer.text());
   }
 
   private void enableHistory() {
@@ -48,10 +43,10 @@ class KvAuthorTest {
     JsonNode token =
         json(send("PUT", "acl/token", "{'Policies':[{'Name':'deploy'}]" + fields + "}"));
     assertThat(
-            api.send(token.path("SecretID").asText(), "PUT", "/v1/kv/a", "v" + api.index())
+            api.send(token.path("SecretID").asString(), "PUT", "/v1/kv/a", "v" + api.index())
                 .status())
         .isEqualTo(200);
-    send("DELETE", "acl/token/" + token.path("AccessorID").asText(), "");
+    send("DELETE", "acl/token/" + token.path("AccessorID").asString(), "");
   }
 
   private JsonNode lastVersion() {
@@ -63,13 +58,13 @@ class KvAuthorTest {
     enableHistory();
 
     writeAs(",'Description':'Alice'");
-    assertThat(lastVersion().path("Author").asText()).isEqualTo("Alice");
+    assertThat(lastVersion().path("Author").asString()).isEqualTo("Alice");
     writeAs(",'ServiceIdentities':[{'ServiceName':'web'}]");
-    assertThat(lastVersion().path("Author").asText()).isEqualTo("service web");
+    assertThat(lastVersion().path("Author").asString()).isEqualTo("service web");
     writeAs("");
-    assertThat(lastVersion().path("Author").asText()).isEqualTo("policy deploy");
+    assertThat(lastVersion().path("Author").asString()).isEqualTo("policy deploy");
     writeAs(",'Description':'" + "x".repeat(200) + "'");
-    assertThat(lastVersion().path("Author").asText()).startsWith("xxx").hasSizeLessThan(105);
+    assertThat(lastVersion().path("Author").asString()).startsWith("xxx").hasSizeLessThan(105);
   }
 
   @Test
@@ -95,7 +90,7 @@ class KvAuthorTest {
 
     send("PUT", "catalog/register", "{'Node':'n','Address':'10.0.0.2'}");
     String session =
-        json(send("PUT", "session/create", "{'Node':'n','NodeChecks':[]}")).path("ID").asText();
+        json(send("PUT", "session/create", "{'Node':'n','NodeChecks':[]}")).path("ID").asString();
 
     assertStoresMessage("PUT", "kv/a?cas=0&", "1");
     String first = "kv-rollback/a?at=" + api.index() + "&";
@@ -115,7 +110,7 @@ class KvAuthorTest {
     assertThat(send(method, target + "message=" + message, body).status())
         .as(target)
         .isEqualTo(200);
-    assertThat(lastVersion().path("Message").asText()).as(target).isEqualTo(message);
+    assertThat(lastVersion().path("Message").asString()).as(target).isEqualTo(message);
   }
 
   @Test

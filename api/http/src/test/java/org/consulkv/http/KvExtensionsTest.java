@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.TestInstance.Lifecycle.PER_CLASS;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// Expiring keys, history, lists, conditions and fencing over HTTP, with access control.
 @TestInstance(PER_CLASS)
@@ -111,7 +111,7 @@ class KvExtensionsTest {
   private static List<String> keys(Answer answer) {
     List<String> keys = new ArrayList<>();
     if (answer.status() != 404) {
-      json(answer).forEach(one -> keys.add((one.isObject() ? one.path("Key") : one).asText()));
+      json(answer).forEach(one -> keys.add((one.isObject() ? one.path("Key") : one).asString()));
     }
     return keys;
   }
@@ -300,17 +300,17 @@ class KvExtensionsTest {
             put(
                 "/v1/txn?details",
                 "[{'KV':{'Verb':'set','Key':'a','TTL':'1h'}},{'KV':{'Verb':'renew','Key':'a','TTL':'2h'}}]"));
-    assertThat(written.findValuesAsText("ExpiresIn")).containsExactly("1h0m0s", "2h0m0s");
+    assertThat(written.findValuesAsString("ExpiresIn")).containsExactly("1h0m0s", "2h0m0s");
     assertThat(get("/v1/kv/a").text()).doesNotContain("TTL");
     assertThat(json(put("/v1/kv/a?cas=0&ttl=3h", "")).asBoolean()).isFalse();
-    assertThat(json(get("/v1/kv/?recurse&details")).at("/0/TTL").asText()).isEqualTo("2h0m0s");
+    assertThat(json(get("/v1/kv/?recurse&details")).at("/0/TTL").asString()).isEqualTo("2h0m0s");
     put("/v1/kv/a", "");
     assertThat(json(put("/v1/kv-renew/a", "")).asBoolean()).isFalse();
   }
 
   @Test
   void recordsWhoWroteEachVersion() {
-    String accessor = json(getLimited("/v1/acl/token/self")).path("AccessorID").asText();
+    String accessor = json(getLimited("/v1/acl/token/self")).path("AccessorID").asString();
     api.send(limited, "PUT", "/v1/txn", "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"p/c\"}}]");
     long created = api.index();
     api.send(limited, "DELETE", "/v1/kv/p/c", "");
@@ -318,11 +318,11 @@ class KvExtensionsTest {
     api.send(limited, "PUT", "/v1/kv/p/c?ttl=1ms", "v");
     Await.until(() -> get("/v1/kv/p/c").status() == 404);
     JsonNode versions = json(getLimited("/v1/kv-history/p/c"));
-    assertThat(versions.findValuesAsText("AccessorID"))
+    assertThat(versions.findValuesAsString("AccessorID"))
         .containsExactly("", accessor, accessor, accessor, accessor);
-    assertThat(versions.findValuesAsText("Deleted"))
+    assertThat(versions.findValuesAsString("Deleted"))
         .containsExactly("true", "false", "false", "true", "false");
-    assertThat(get("/v1/kv/p/c?at=" + versions.at("/0/Time").asText()).status()).isEqualTo(404);
+    assertThat(get("/v1/kv/p/c?at=" + versions.at("/0/Time").asString()).status()).isEqualTo(404);
     assertThat(get("/v1/kv/p/c?at=1").status()).isEqualTo(410);
     configure(HistoryRetention.OFF);
     assertThat(get("/v1/kv-history/p/c").text()).contains("History is disabled");
@@ -350,11 +350,11 @@ class KvExtensionsTest {
     for (int limit : List.of(1, 7, 100)) {
       assertThat(json(getLimited("/v1/kv-history/p/?recurse&limit=" + limit)))
           .map(it ->
-              it.path("Key").asText()
+              it.path("Key").asString()
                   + " "
-                  + it.path("Change").asText()
+                  + it.path("Change").asString()
                   + " "
-                  + it.at("/KV/Flags").asText())
+                  + it.at("/KV/Flags").asString())
           .isEqualTo(expected.stream().limit(limit).toList());
     }
     assertThat(getLimited("/v1/kv-history/p/b?recurse").status()).isEqualTo(404);
@@ -381,23 +381,23 @@ class KvExtensionsTest {
          'Then': [{'KV':{'Verb':'set','Key':'a'}}],
          'Else': [{'KV':{'Verb':'delete','Key':'a'}}, {'KV':{'Verb':'get','Key':'b'}}]}
         """;
-    assertThat(json(put("/v1/txn", body)).path("Succeeded").asText()).isEqualTo("true");
+    assertThat(json(put("/v1/txn", body)).path("Succeeded").asString()).isEqualTo("true");
     Answer failed = put("/v1/txn", body);
     assertThat(failed.status()).isEqualTo(409);
     assertThat(failed.text()).contains("\"OpIndex\": 3");
     set("b", "");
-    assertThat(json(put("/v1/txn", body)).path("Succeeded").asText()).isEqualTo("false");
+    assertThat(json(put("/v1/txn", body)).path("Succeeded").asString()).isEqualTo("false");
     assertThat(keys(get("/v1/kv/?keys"))).containsExactly("b");
   }
 
   @Test
   void refusesTheFencingNumberOfAnEarlierAcquisition() {
-    String session = json(put("/v1/session/create", "")).path("ID").asText();
+    String session = json(put("/v1/session/create", "")).path("ID").asString();
     String acquire = "/v1/kv/lock?details&acquire=" + session;
     String fence = put(acquire, "1").header("X-Consul-Fence");
     String check = "[{'KV':{'Verb':'check-lock','Key':'lock','Index':" + fence + "}}]";
     put("/v1/kv/lock", "a plain write");
-    assertThat(json(put("/v1/txn?details", check)).at("/Results/0/KV/Fence").asText())
+    assertThat(json(put("/v1/txn?details", check)).at("/Results/0/KV/Fence").asString())
         .isEqualTo(fence);
     put("/v1/kv/lock?release=" + session, "");
     String next = put(acquire, "1").header("X-Consul-Fence");

@@ -62,7 +62,7 @@ class KvPurgeTest {
     long replaced = api.index();
     send("PUT", "kv/app/other", "");
     try (StreamClient before = streamAfter(start)) {
-      assertThat(before.next("put").path("Value").asText()).isEqualTo(ENCODED);
+      assertThat(before.next("put").path("Value").asString()).isEqualTo(ENCODED);
     }
 
     assertThat(send("PUT", "kv-purge/app/pw", "").text()).isEqualToIgnoringWhitespace("true");
@@ -70,7 +70,7 @@ class KvPurgeTest {
     try (StreamClient behind = streamAfter(start);
         StreamClient current = streamAfter(replaced)) {
       assertThat(behind.nextState()).contains("app/other");
-      assertThat(current.next("put").path("Key").asText()).isEqualTo("app/other");
+      assertThat(current.next("put").path("Key").asString()).isEqualTo("app/other");
     }
     var image = new ByteArrayOutputStream();
     api.store.capture().writeTo(image);

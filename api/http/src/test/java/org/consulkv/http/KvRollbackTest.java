@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import org.consulkv.http.listener.RawClient.Answer;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The preview of a rollback, and the condition that ties a rollback to it.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -59,8 +59,9 @@ class KvRollbackTest {
   @Test
   void appliesWhatThePreviewShows() throws IOException {
     JsonNode preview = preview("p/?recurse&");
-    assertThat(preview.findValuesAsText("Key")).containsExactly("p/c", "p/a", "p/b");
-    assertThat(preview.findValuesAsText("Change")).containsExactly("deleted", "updated", "created");
+    assertThat(preview.findValuesAsString("Key")).containsExactly("p/c", "p/a", "p/b");
+    assertThat(preview.findValuesAsString("Change"))
+        .containsExactly("deleted", "updated", "created");
     assertThat(preview.at("/Changes/1").toString().replace('"', '\''))
         .endsWith("'OldValue':'YmFk','Value':'YQ==','OldFlags':0,'Flags':7,'TTL':'1h0m0s'}");
     assertThat(send("GET", "kv/p/a?raw", "").text()).isEqualTo("bad");
@@ -79,7 +80,7 @@ class KvRollbackTest {
                 "session/create",
                 "{\"Behavior\":\"delete\",\"Checks\":[],\"LockDelay\":\"0s\"}")
             .text();
-    String session = new ObjectMapper().readTree(created).path("ID").asText();
+    String session = new ObjectMapper().readTree(created).path("ID").asString();
     assertThat(send("PUT", "kv/p/worker?acquire=" + session, "w").text()).contains("true");
     JsonNode preview = preview("p/?recurse&");
     assertThat(preview.path("Skipped").asInt()).isOne();
@@ -94,7 +95,7 @@ class KvRollbackTest {
         new ObjectMapper()
             .readTree(send("PUT", "session/create", "{\"Node\":\"n\",\"Checks\":[]}").text())
             .path("ID")
-            .asText();
+            .asString();
     send("PUT", "kv-health/p/a", "{\"Checks\":[{\"Node\":\"n\",\"CheckID\":\"disk\"}]}");
     good = api.index();
     send("DELETE", "kv/p/a", "");
@@ -104,7 +105,7 @@ class KvRollbackTest {
     JsonNode preview = preview("p/?recurse&");
     assertThat(preview.at("/Changes/2/RestoresChecks").asBoolean()).isTrue();
     assertThat(preview.at("/Changes/0/Locked").asBoolean()).isTrue();
-    assertThat(preview.at("/Changes/1/OldTTL").asText()).isEqualTo("2h0m0s");
+    assertThat(preview.at("/Changes/1/OldTTL").asString()).isEqualTo("2h0m0s");
     assertThat(preview.at("/Changes/1/TTL").isMissingNode()).isTrue();
     assertThat(preview.path("Locked").asInt()).isEqualTo(1);
   }

@@ -2,11 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +16,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Creates malformed variants of every write of the API. None of them may change anything.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -273,7 +273,7 @@ class MalformedWriteTest {
     List<String> names = object.propertyStream().map(Map.Entry::getKey).toList();
     for (String name : names) {
       JsonNode value = object.get(name);
-      if (value instanceof TextNode && !TEXTS_OR_NUMBERS.contains(name)) {
+      if (value instanceof StringNode && !TEXTS_OR_NUMBERS.contains(name)) {
         object.put(name, 7);
         addVariant.run();
         object.set(name, value);

@@ -2,8 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
@@ -12,6 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Missing, `null` and empty fields are three different inputs, and are returned as such.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -98,7 +98,7 @@ class NullAndEmptyTest {
             + "\"Name\":\"x\"}";
     Answer created = client.put("/v1/session/create", body).answer();
     assertThat(created.status()).as(created.text()).isEqualTo(200);
-    String id = JSON.readTree(created.text()).get("ID").textValue();
+    String id = JSON.readTree(created.text()).get("ID").stringValue();
     JsonNode session = read("/v1/session/info/" + id).get(0);
     shows(session, "Checks", shownChecks);
     shows(session, "NodeChecks", shownNodeChecks);
@@ -184,7 +184,7 @@ class NullAndEmptyTest {
             + body.length()
             + "\r\n\r\n"
             + body);
-    String id = JSON.readTree(client.answer().text()).get("ID").textValue();
+    String id = JSON.readTree(client.answer().text()).get("ID").stringValue();
     JsonNode service = read("/v1/query/" + id).get(0).get("Service");
     shows(service, "Tags", list);
     shows(service, "IgnoreCheckIDs", list);
@@ -216,7 +216,7 @@ class NullAndEmptyTest {
     String body = "{" + field("LockDelay", given) + "\"Name\":\"x\"}";
     Answer created = client.put("/v1/session/create", body).answer();
     assertThat(created.status()).as(created.text()).isEqualTo(200);
-    String id = JSON.readTree(created.text()).get("ID").textValue();
+    String id = JSON.readTree(created.text()).get("ID").stringValue();
     assertThat(read("/v1/session/info/" + id).get(0).get("LockDelay").longValue()).isEqualTo(nanos);
   }
 

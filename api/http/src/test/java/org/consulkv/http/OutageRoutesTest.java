@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.base.check.StartingOutput;
@@ -11,6 +10,7 @@ import org.consulkv.http.listener.RawClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class OutageRoutesTest {
@@ -78,7 +78,7 @@ class OutageRoutesTest {
     JsonNode outages = StreamClient.JSON.readTree(answer.text()).path("Outages");
     return outages
         .valueStream()
-        .map(it -> it.path("ServiceName").asText() + it.path("Key").asText())
+        .map(it -> it.path("ServiceName").asString() + it.path("Key").asString())
         .toList();
   }
 

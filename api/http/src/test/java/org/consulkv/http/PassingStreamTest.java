@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
 class PassingStreamTest {
@@ -42,16 +42,16 @@ class PassingStreamTest {
       keys.check("c", "critical", "");
       JsonNode first = stream.next("delete");
       JsonNode last = stream.next("delete");
-      assertThat(first.path("Key").asText()).isEqualTo("p/a");
+      assertThat(first.path("Key").asString()).isEqualTo("p/a");
       assertThat(first.path("Last").asBoolean()).isFalse();
-      assertThat(first.path("ID").asText()).isEqualTo("0");
+      assertThat(first.path("ID").asString()).isEqualTo("0");
       assertThat(last.path("Last").asBoolean()).isTrue();
       assertThat(last.path("Index").asLong()).isEqualTo(api.index());
 
       keys.send("DELETE", "kv/p/a", "");
       keys.check("c", "passing", "");
       JsonNode recovered = stream.next("put");
-      assertThat(recovered.path("Key").asText()).isEqualTo("p/b");
+      assertThat(recovered.path("Key").asString()).isEqualTo("p/b");
       assertThat(recovered.path("PrevIndex").asLong()).isZero();
     }
   }
@@ -74,10 +74,10 @@ class PassingStreamTest {
   private String positionOf(String token) throws IOException {
     try (StreamClient stream = stream(token, "0")) {
       JsonNode event = stream.next();
-      while (!event.path("Type").asText().equals("sync")) {
+      while (!event.path("Type").asString().equals("sync")) {
         event = stream.next();
       }
-      return event.path("ID").asText();
+      return event.path("ID").asString();
     }
   }
 
@@ -89,7 +89,7 @@ class PassingStreamTest {
     }
     keys.put("p/plain?check=n/missing");
     try (StreamClient stream = stream(MANAGEMENT, position)) {
-      assertThat(stream.next("delete").path("Key").asText()).isEqualTo("p/plain");
+      assertThat(stream.next("delete").path("Key").asString()).isEqualTo("p/plain");
     }
   }
 
@@ -122,7 +122,7 @@ class PassingStreamTest {
           new StreamClient(cluster.toClientAgent(), "/v1/kv/p/?recurse&passing", NDJSON)) {
         assertThat(stream.nextState()).isEmpty();
         remote.check("c", "passing", "");
-        assertThat(stream.next("put").path("Key").asText()).isEqualTo("p/a");
+        assertThat(stream.next("put").path("Key").asString()).isEqualTo("p/a");
       }
     }
   }

@@ -2,7 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// Parameters of single endpoints, with the statuses and messages of Consul.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -136,7 +136,7 @@ class QueryParametersTest {
         new ObjectMapper()
             .readTree(get("/v1/health/service/gap?passing").text()).findValues("Node").stream()
                 .filter(node -> node.isObject())
-                .map(node -> node.get("Node").textValue().substring(3))
+                .map(node -> node.get("Node").stringValue().substring(3))
                 .toList();
     assertThat(String.join(" ", nodes)).isEqualTo(order);
   }

@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,6 +18,8 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class RequestForwarderTest {
   private final ForwardingCluster agents = new ForwardingCluster();
@@ -238,9 +238,9 @@ class RequestForwarderTest {
 
       assertThat(all.header("X-Consul-Index")).isNotEmpty();
       JsonNode usage = new ObjectMapper().readTree(all.text()).path("Usage");
-      assertThat(usage.at("/dc1/ConnectServiceInstances/mesh-gateway").asText()).isEqualTo("0");
-      assertThat(usage.at("/dc2/ConnectServiceInstances/mesh-gateway").asText()).isEqualTo("1");
-      assertThat(usage.at("/dc2/BillableServiceInstances").asText()).isEqualTo("0");
+      assertThat(usage.at("/dc1/ConnectServiceInstances/mesh-gateway").asString()).isEqualTo("0");
+      assertThat(usage.at("/dc2/ConnectServiceInstances/mesh-gateway").asString()).isEqualTo("1");
+      assertThat(usage.at("/dc2/BillableServiceInstances").asString()).isEqualTo("0");
     }
   }
 

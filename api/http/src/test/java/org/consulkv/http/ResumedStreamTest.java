@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// Tests from which IDs and cursors a client may continue.
 @Timeout(60)
@@ -94,18 +94,20 @@ class ResumedStreamTest {
     String role =
         send("PUT", "acl/role", "{\"Name\":\"r\"," + links("Policies", "deny") + "}")
             .path("ID")
-            .asText();
+            .asString();
     String reading = links("Policies", "read");
     JsonNode token = send("PUT", "acl/token", "{" + reading + "," + links("Roles", "r") + "}");
     long start = writeAndDelete();
-    String secret = token.path("SecretID").asText();
+    String secret = token.path("SecretID").asString();
     switch (change) {
       case "new token" -> secret = api.token(Duration.ZERO, "read");
       case "token" ->
-          send("PUT", "acl/token/" + token.path("AccessorID").asText(), "{" + reading + "}");
+          send("PUT", "acl/token/" + token.path("AccessorID").asString(), "{" + reading + "}");
       case "anonymous" ->
           secret =
-              send("PUT", "acl/token/" + ANONYMOUS, "{" + reading + "}").path("SecretID").asText();
+              send("PUT", "acl/token/" + ANONYMOUS, "{" + reading + "}")
+                  .path("SecretID")
+                  .asString();
       case "policy" -> send("PUT", "acl/policy/" + deny, "{\"Name\":\"deny\"}");
       case "role" -> send("PUT", "acl/role/" + role, "{\"Name\":\"r\"}");
       case "deleted policy" -> send("DELETE", "acl/policy/" + deny, "");
@@ -114,7 +116,7 @@ class ResumedStreamTest {
 
     StreamClient stream = open(secret, CHANGES + "&index=" + start);
     stream.next("reset");
-    String forged = stream.next("sync").path("ID").asText().replaceFirst("\\d+", "" + start);
+    String forged = stream.next("sync").path("ID").asString().replaceFirst("\\d+", "" + start);
     assertThat(open(secret, CHANGES + "&index=" + forged).nextState()).isEmpty();
     String poll = CHANGES + "&index=1&stream-format=NDJSON&stream-after=" + forged;
     assertThat(api.send(secret, "GET", poll, "").text()).contains("reset").doesNotContain("app/pw");
@@ -200,7 +202,7 @@ class ResumedStreamTest {
     first.next("reset");
     first.next("put");
     first.next("put");
-    String id = first.next("sync").path("ID").asText();
+    String id = first.next("sync").path("ID").asString();
     String page = "/v1/kv/app/?keys&limit=1";
     String cursor = api.send("", "GET", page, "").header("X-Consul-Next-Cursor");
 
@@ -214,10 +216,11 @@ class ResumedStreamTest {
     }
     writeElsewhereUpTo(index + 1);
 
-    assertThat(open("", CHANGES + "&index=" + id).next().path("Type").asText()).isEqualTo("reset");
+    assertThat(open("", CHANGES + "&index=" + id).next().path("Type").asString())
+        .isEqualTo("reset");
     assertThat(api.send("", "GET", page + "&cursor=" + cursor, "").status()).isEqualTo(410);
     if (!cluster.equals("new")) {
-      assertThat(open("", CHANGES + "&index=" + index).next().path("Type").asText())
+      assertThat(open("", CHANGES + "&index=" + index).next().path("Type").asString())
           .isEqualTo("reset");
     }
   }
@@ -229,15 +232,15 @@ class ResumedStreamTest {
     writeElsewhereUpTo(20);
     send("PUT", "kv/a", "1");
     JsonNode known = open("", target).next("result");
-    String resumed = target + "&index=" + known.path("ID").asText();
-    assertThat(open("", resumed).next().path("Type").asText()).isEqualTo("heartbeat");
+    String resumed = target + "&index=" + known.path("ID").asString();
+    assertThat(open("", resumed).next().path("Type").asString()).isEqualTo("heartbeat");
 
     replaceCluster("second");
     writeElsewhereUpTo(20);
     send("PUT", "kv/a", "2");
 
     JsonNode event = open("", resumed).next();
-    assertThat(event.at("/Result/0/Value").asText()).isEqualTo("Mg==");
+    assertThat(event.at("/Result/0/Value").asString()).isEqualTo("Mg==");
     assertThat(event.path("Index")).isEqualTo(known.path("Index"));
   }
 }

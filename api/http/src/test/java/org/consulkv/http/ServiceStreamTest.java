@@ -5,7 +5,6 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 import static org.consulkv.http.StreamClient.JSON;
 import static org.consulkv.http.StreamClient.NDJSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// Streams of the changes of a service.
 @Timeout(60)
@@ -60,7 +60,7 @@ class ServiceStreamTest {
   }
 
   private static String name(JsonNode event) {
-    return event.path("Node").asText() + "/" + event.path("ServiceID").asText();
+    return event.path("Node").asString() + "/" + event.path("ServiceID").asString();
   }
 
   /// @param events without heartbeats, each as its type and instance
@@ -70,13 +70,13 @@ class ServiceStreamTest {
     List<String> events = new ArrayList<>();
     while (true) {
       JsonNode event = stream.next();
-      String type = event.path("Type").asText();
+      String type = event.path("Type").asString();
       if (!type.equals("heartbeat")) {
         events.add(event.has("Node") ? type + " " + name(event) : type);
         if (type.equals("sync") || event.path("Last").asBoolean()) {
-          return new Group(events, event.path("ID").asText());
+          return new Group(events, event.path("ID").asString());
         }
-        assertThat(event.path("ID").asText()).as("%s", event).isEqualTo("0");
+        assertThat(event.path("ID").asString()).as("%s", event).isEqualTo("0");
       }
     }
   }
@@ -98,7 +98,7 @@ class ServiceStreamTest {
 
       register("b", "web3", "a", "critical");
       JsonNode put = stream.next("put");
-      assertThat(put.at("/Instance/Checks/0/Status").asText()).isEqualTo("critical");
+      assertThat(put.at("/Instance/Checks/0/Status").asString()).isEqualTo("critical");
       assertThat(put.path("Index").asLong()).isEqualTo(api.index());
 
       write(api, "catalog/deregister", "{'Node':'Node-A'}");
@@ -113,7 +113,7 @@ class ServiceStreamTest {
     register("b", "web2", "a", "passing");
     String position = position(MANAGEMENT, "passing");
     try (StreamClient stream = stream(MANAGEMENT, "passing", position)) {
-      assertThat(stream.next().path("ID").asText()).isEqualTo(position);
+      assertThat(stream.next().path("ID").asString()).isEqualTo(position);
     }
 
     register("a", "web1", "a", "warning");
@@ -229,13 +229,13 @@ class ServiceStreamTest {
   }
 
   private static String apply(JsonNode event, Map<String, JsonNode> copy) {
-    switch (event.path("Type").asText()) {
+    switch (event.path("Type").asString()) {
       case "put" ->
           assertThat(copy.put(name(event), event.path("Instance")))
               .isNotEqualTo(event.path("Instance"));
       case "delete" -> assertThat(copy.remove(name(event))).as("%s", event).isNotNull();
-      default -> assertThat(event.path("Type").asText()).isEqualTo("heartbeat");
+      default -> assertThat(event.path("Type").asString()).isEqualTo("heartbeat");
     }
-    return event.path("ID").asText();
+    return event.path("ID").asString();
   }
 }

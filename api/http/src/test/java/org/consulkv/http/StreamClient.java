@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import org.consulkv.http.listener.RawClient;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Reads a stream, one event at a time and only when the test asks for it.
 final class StreamClient implements AutoCloseable {
@@ -45,10 +45,10 @@ final class StreamClient implements AutoCloseable {
   /// The next event that is no heartbeat, which must have this type.
   JsonNode next(String type) throws IOException {
     JsonNode event = next();
-    while (!type.equals("heartbeat") && event.path("Type").asText().equals("heartbeat")) {
+    while (!type.equals("heartbeat") && event.path("Type").asString().equals("heartbeat")) {
       event = next();
     }
-    assertThat(event.path("Type").asText()).as("%.200s", event).isEqualTo(type);
+    assertThat(event.path("Type").asString()).as("%.200s", event).isEqualTo(type);
     return event;
   }
 
@@ -56,8 +56,8 @@ final class StreamClient implements AutoCloseable {
   List<String> nextState() throws IOException {
     next("reset");
     List<String> keys = new ArrayList<>();
-    for (JsonNode event = next(); !event.path("Type").asText().equals("sync"); event = next()) {
-      keys.add(event.path("Key").asText());
+    for (JsonNode event = next(); !event.path("Type").asString().equals("sync"); event = next()) {
+      keys.add(event.path("Key").asString());
     }
     return keys;
   }

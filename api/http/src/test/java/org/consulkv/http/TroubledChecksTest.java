@@ -3,12 +3,12 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class TroubledChecksTest {
   private final RunningApi api = RunningApi.secured();
@@ -39,7 +39,7 @@ class TroubledChecksTest {
     JsonNode all =
         StreamClient.JSON.readTree(api.send(MANAGEMENT, "GET", "/v1/health/state/any", "").text());
 
-    assertThat(found.findValuesAsText("CheckID"))
+    assertThat(found.findValuesAsString("CheckID"))
         .containsExactlyInAnyOrder("node", "down", "flapping");
     assertThat(found.get("Omitted").asInt()).isPositive().isEqualTo(all.size() - 3);
   }
@@ -49,7 +49,7 @@ class TroubledChecksTest {
     RawClient.Answer answer = get(api.token("node \"n\" { policy = \"read\" }"));
     JsonNode found = StreamClient.JSON.readTree(answer.text());
 
-    assertThat(found.findValuesAsText("CheckID")).containsExactly("node");
+    assertThat(found.findValuesAsString("CheckID")).containsExactly("node");
     assertThat(found.get("Omitted").asInt()).isZero();
     assertThat(answer.header("X-Consul-Results-Filtered-By-ACLs")).isEqualTo("true");
   }

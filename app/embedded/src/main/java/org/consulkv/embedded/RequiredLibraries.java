@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// merged jar has the version of the application. An unknown version passes.
 final class RequiredLibraries {
   private static final String NETTY = "4.2.7";
-  private static final String JACKSON = "2.19.0";
+  private static final String JACKSON = "3.1.0";
   private static final int MAX_CAUSES = 32;
 
   private static final List<Library> ALL =
@@ -34,9 +34,13 @@ final class RequiredLibraries {
           netty("codec-http2", "handler.codec.http2.Http2Connection"),
           netty("transport-classes-epoll", "channel.epoll.EpollIoHandler"),
           netty("transport-native-unix-common", "channel.unix.DomainSocketAddress"),
-          jackson("core", "core.JsonFactory"),
+          jackson("core", "core.json.JsonFactory"),
           jackson("databind", "databind.ObjectMapper"),
-          jackson("annotations", "annotation.JsonView"),
+          new Library(
+              "com.fasterxml.jackson.core",
+              "jackson-annotations",
+              "2.21",
+              "com.fasterxml.jackson.annotation.JsonView"),
           new Library("org.slf4j", "slf4j-api", "2.0.0", "org.slf4j.spi.LoggingEventBuilder"),
           new Library(
               "io.micrometer", "micrometer-core", "1.12.0", "io.micrometer.core.instrument.Meter"),
@@ -127,9 +131,6 @@ final class RequiredLibraries {
 
   private static Library jackson(String artifact, String type) {
     return new Library(
-        "com.fasterxml.jackson.core",
-        "jackson-" + artifact,
-        JACKSON,
-        "com.fasterxml.jackson." + type);
+        "tools.jackson.core", "jackson-" + artifact, JACKSON, "tools.jackson." + type);
   }
 }

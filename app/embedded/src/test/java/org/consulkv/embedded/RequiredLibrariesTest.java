@@ -60,7 +60,7 @@ class RequiredLibrariesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"jackson-core, 2.9.10", "dnsjava, 2.1.9"})
+  @CsvSource({"jackson-annotations, 2.9.10", "dnsjava, 2.1.9"})
   void comparesVersionsAsNumbers(String artifact, String version, @TempDir Path directory)
       throws IOException {
     List<Path> classPath = new ArrayList<>(CLASS_PATH);

@@ -1,18 +1,19 @@
 package org.consulkv.hcl;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.io.JsonEOFException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /// Reads JSON. A name given twice keeps its last value, as in Consul.
 public final class JsonSyntaxParser {
@@ -20,7 +21,7 @@ public final class JsonSyntaxParser {
   private static final Pattern PARSER_SETTINGS =
       Pattern.compile(
           ": enable `.*| \\(not recognized as one.*| \\(for \\w+ starting at .*|, from `[^`]*`|"
-              + " \\(consider enabling .*");
+              + " \\(consider enabling .*|: hexadecimal number .*");
 
   private final JsonParser parser;
 
@@ -35,10 +36,12 @@ public final class JsonSyntaxParser {
   }
 
   /// A factory of parsers for untrusted JSON. It limits the nesting, and has no table of field
-  /// names, which would keep thousands of names of any length after their documents were read.
+  /// names, which would keep thousands of names of any length after their documents were read. For
+  /// the same reason it avoids the default pool of buffers, which never shrinks.
   public static JsonFactory newFactory() {
     return JsonFactory.builder()
-        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+        .recyclerPool(JsonRecyclerPools.threadLocalPool())
         .streamReadConstraints(
             StreamReadConstraints.builder().maxNestingDepth(HclParser.MAX_DEPTH).build())
         .build();
@@ -51,7 +54,7 @@ public final class JsonSyntaxParser {
 
   static SyntaxNode.Fields parse(String text, ValueCount values, boolean keepsRepeats)
       throws SyntaxException {
-    try (JsonParser parser = FACTORY.createParser(text)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
         throw new SyntaxException("unexpected end of JSON input");
@@ -67,25 +70,26 @@ public final class JsonSyntaxParser {
             "more text after the end of the object");
       }
       return fields;
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       throw new SyntaxException("unexpected end of JSON input");
-    } catch (JsonParseException e) {
+    } catch (StreamReadException e) {
       throw SyntaxException.at(
           e.getLocation().getLineNr(), e.getLocation().getColumnNr(), reason(e));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new SyntaxException(reason(e));
-    } catch (IOException e) {
-      throw new SyntaxException(String.valueOf(e.getMessage()));
     }
   }
 
   /// The message of a parser's error without Jackson's classes and settings, which users cannot
   /// change.
-  public static String reason(JsonProcessingException error) {
-    return PARSER_SETTINGS.matcher(error.getOriginalMessage()).replaceAll("");
+  public static String reason(JacksonException error) {
+    return PARSER_SETTINGS
+        .matcher(error.getOriginalMessage())
+        .replaceAll("")
+        .replace("property name", "field name");
   }
 
-  private SyntaxNode value(JsonToken token) throws IOException, SyntaxException {
+  private SyntaxNode value(JsonToken token) throws SyntaxException {
     values.add();
     int line = parser.currentTokenLocation().getLineNr();
     return switch (token) {
@@ -96,18 +100,18 @@ public final class JsonSyntaxParser {
       case VALUE_TRUE -> new SyntaxNode.Flag(true, line);
       case VALUE_FALSE -> new SyntaxNode.Flag(false, line);
       case VALUE_NULL -> new SyntaxNode.Null(line);
-      default -> new SyntaxNode.Text(parser.getText(), line);
+      default -> new SyntaxNode.Text(parser.getString(), line);
     };
   }
 
-  private SyntaxNode whole(int line) throws IOException {
+  private SyntaxNode whole(int line) {
     return switch (parser.getNumberType()) {
       case INT, LONG -> SyntaxNode.Numeric.of(parser.getLongValue(), line);
       default -> SyntaxNode.Numeric.of(parser.getDoubleValue(), line);
     };
   }
 
-  private SyntaxNode array(int line) throws IOException, SyntaxException {
+  private SyntaxNode array(int line) throws SyntaxException {
     List<SyntaxNode> items = new ArrayList<>();
     for (JsonToken next = required(); next != JsonToken.END_ARRAY; next = required()) {
       items.add(value(next));
@@ -115,7 +119,7 @@ public final class JsonSyntaxParser {
     return new SyntaxNode.Items(items, line);
   }
 
-  private SyntaxNode object(int line) throws IOException, SyntaxException {
+  private SyntaxNode object(int line) throws SyntaxException {
     List<SyntaxNode.Field> all = new ArrayList<>();
     while (required() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
@@ -130,10 +134,10 @@ public final class JsonSyntaxParser {
     return new SyntaxNode.Fields(List.copyOf(last.values()), line);
   }
 
-  private JsonToken required() throws IOException {
+  private JsonToken required() {
     JsonToken token = parser.nextToken();
     if (token == null) {
-      throw new JsonEOFException(parser, JsonToken.NOT_AVAILABLE, "end of input");
+      throw new UnexpectedEndOfInputException(parser, JsonToken.NOT_AVAILABLE, "end of input");
     }
     return token;
   }

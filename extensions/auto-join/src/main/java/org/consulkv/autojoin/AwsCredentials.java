@@ -1,8 +1,8 @@
 package org.consulkv.autojoin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import org.consulkv.base.text.XmlElement;
+import tools.jackson.databind.JsonNode;
 
 /// An access key of AWS.
 ///
@@ -15,9 +15,9 @@ record AwsCredentials(String keyId, String secretKey, String sessionToken) {
       throw new IOException("the credentials lack AccessKeyId or SecretAccessKey");
     }
     return new AwsCredentials(
-        json.path("AccessKeyId").asText(),
-        json.path("SecretAccessKey").asText(),
-        json.path(json.has("Token") ? "Token" : "SessionToken").asText(""));
+        json.path("AccessKeyId").asString(""),
+        json.path("SecretAccessKey").asString(""),
+        json.path(json.has("Token") ? "Token" : "SessionToken").asString(""));
   }
 
   /// Reads the answer of the Security Token Service.

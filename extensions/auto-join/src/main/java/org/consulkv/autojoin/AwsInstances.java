@@ -1,8 +1,5 @@
 package org.consulkv.autojoin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +9,9 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.XmlElement;
 import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.ports.Clock;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Lists the addresses of the running EC2 instances or ECS tasks with a tag (`provider=aws`).
 final class AwsInstances {
@@ -93,16 +93,16 @@ final class AwsInstances {
     return task.path("tags")
         .valueStream()
         .anyMatch(tag ->
-            tag.path("key").asText().equals(entry.get("tag_key"))
-                && tag.path("value").asText().equals(entry.get("tag_value")));
+            tag.path("key").asString("").equals(entry.get("tag_key"))
+                && tag.path("value").asString("").equals(entry.get("tag_value")));
   }
 
   private static Stream<String> addressOfTask(JsonNode task) {
     return task.path("attachments")
         .valueStream()
         .flatMap(attachment -> attachment.path("details").valueStream())
-        .filter(detail -> detail.path("name").asText().equals("privateIPv4Address"))
-        .map(detail -> detail.path("value").asText())
+        .filter(detail -> detail.path("name").asString("").equals("privateIPv4Address"))
+        .map(detail -> detail.path("value").asString(""))
         .limit(1);
   }
 
@@ -110,8 +110,8 @@ final class AwsInstances {
     List<String> all = new ArrayList<>();
     for (int page = 0; page < MAX_PAGES; page++) {
       JsonNode answer = PlatformRequest.json(api.ecs(action, request.toString()));
-      answer.path(field).forEach(name -> all.add(name.asText()));
-      String next = answer.path("nextToken").asText("");
+      answer.path(field).forEach(name -> all.add(name.asString("")));
+      String next = answer.path("nextToken").asString("");
       if (next.isEmpty()) {
         break;
       }

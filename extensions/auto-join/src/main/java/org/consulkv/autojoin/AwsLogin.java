@@ -2,8 +2,6 @@ package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -13,6 +11,8 @@ import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
 import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.ports.Clock;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Signs the requests with which a role or user of AWS IAM proves its identity to an auth method.
 public final class AwsLogin {

@@ -30,10 +30,10 @@ final class AwsMetadata {
     if (container.isEmpty()) {
       return PlatformRequest.json(instance("dynamic/instance-identity/document"))
           .path("region")
-          .asText();
+          .asString("");
     }
     String task = send(PlatformRequest.get(container.get() + "/task", Map.of()));
-    String[] arn = PlatformRequest.json(task).path("TaskARN").asText().split(":", -1);
+    String[] arn = PlatformRequest.json(task).path("TaskARN").asString("").split(":", -1);
     return arn.length > 3 ? arn[3] : "";
   }
 

@@ -2,8 +2,6 @@ package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +13,9 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The cluster and the user of the current context in kubeconfig files.
 ///
@@ -23,7 +24,7 @@ record Kubeconfig(Section cluster, Section user) {
   /// A part of a file, whose paths are relative to the directory of that file.
   record Section(JsonNode values, Path file) {
     String text(String key) {
-      return values.path(key).asText("");
+      return values.path(key).asString("");
     }
 
     /// Returns the decoded value of `KEY-data`, or else the content of the file that `KEY` names.
@@ -65,7 +66,7 @@ record Kubeconfig(Section cluster, Section user) {
   private static Section named(List<Section> files, String kind, String name) throws IOException {
     for (Section file : files) {
       for (JsonNode entry : file.values().path(kind + "s")) {
-        if (entry.path("name").asText().equals(name)) {
+        if (entry.path("name").asString("").equals(name)) {
           return new Section(entry.path(kind), file.file());
         }
       }
@@ -81,7 +82,7 @@ record Kubeconfig(Section cluster, Section user) {
     try {
       Load load = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build());
       return new ObjectMapper().valueToTree(load.loadFromString(text));
-    } catch (YamlEngineException | IllegalArgumentException e) {
+    } catch (YamlEngineException | JacksonException | IllegalArgumentException e) {
       // The parser's message quotes the file, which contains credentials.
       throw new IOException(file + " is not valid YAML", e);
     }

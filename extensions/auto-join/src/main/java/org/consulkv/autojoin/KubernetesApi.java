@@ -2,9 +2,6 @@ package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -28,6 +25,9 @@ import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.base.tls.CertificateVerifier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads from the API server of Kubernetes, with a kubeconfig file or the pod's service account.
 final class KubernetesApi {
@@ -121,15 +121,16 @@ final class KubernetesApi {
   /// @return a user with the credentials that it printed
   private static Section runPlugin(Section user) throws IOException {
     JsonNode exec = user.values().path("exec");
-    String program = exec.path("command").asText();
+    String program = exec.path("command").asString("");
     List<String> arguments = new ArrayList<>();
     arguments.add(program.contains("/") ? user.file().resolveSibling(program).toString() : program);
-    exec.path("args").forEach(argument -> arguments.add(argument.asText()));
+    exec.path("args").forEach(argument -> arguments.add(argument.asString("")));
     Map<String, String> variables = new HashMap<>();
     exec.path("env")
-        .forEach(one -> variables.put(one.path("name").asText(), one.path("value").asText()));
+        .forEach(
+            one -> variables.put(one.path("name").asString(""), one.path("value").asString("")));
     ObjectNode info = JsonNodeFactory.instance.objectNode();
-    info.put("apiVersion", exec.path("apiVersion").asText()).put("kind", "ExecCredential");
+    info.put("apiVersion", exec.path("apiVersion").asString("")).put("kind", "ExecCredential");
     info.putObject("spec").put("interactive", false);
     variables.put("KUBERNETES_EXEC_INFO", info.toString());
 
@@ -139,11 +140,11 @@ final class KubernetesApi {
     return new Section(
         JsonNodeFactory.instance
             .objectNode()
-            .put("token", status.path("token").asText(""))
+            .put("token", status.path("token").asString(""))
             .put(
                 "client-certificate-data",
-                status.path("clientCertificateData").asText("").getBytes(UTF_8))
-            .put("client-key-data", status.path("clientKeyData").asText("").getBytes(UTF_8)),
+                status.path("clientCertificateData").asString("").getBytes(UTF_8))
+            .put("client-key-data", status.path("clientKeyData").asString("").getBytes(UTF_8)),
         user.file());
   }
 
@@ -158,7 +159,7 @@ final class KubernetesApi {
   }
 
   private static TrustManager trust(Section cluster) throws IOException {
-    if (cluster.values().path("insecure-skip-tls-verify").asBoolean()) {
+    if (cluster.values().path("insecure-skip-tls-verify").asBoolean(false)) {
       return new ServerVerifier(null, "");
     }
     Optional<String> authorities = cluster.content("certificate-authority");

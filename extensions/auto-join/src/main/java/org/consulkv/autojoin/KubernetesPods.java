@@ -1,6 +1,5 @@
 package org.consulkv.autojoin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.consulkv.base.text.FormEncoding;
 import org.consulkv.config.cluster.AutoJoinEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Lists the addresses of the pods that run and are not marked as unready (`provider=k8s`).
 final class KubernetesPods {
@@ -36,7 +36,7 @@ final class KubernetesPods {
       for (JsonNode pod : pods.path("items")) {
         address(pod, entry.hostNetwork()).ifPresent(addresses::add);
       }
-      String next = pods.at("/metadata/continue").asText("");
+      String next = pods.at("/metadata/continue").asString("");
       if (next.isEmpty()) {
         break;
       }
@@ -47,11 +47,11 @@ final class KubernetesPods {
 
   private static Optional<String> address(JsonNode pod, boolean hostNetwork) {
     JsonNode status = pod.path("status");
-    String ip = status.path(hostNetwork ? "hostIP" : "podIP").asText("");
-    if (ip.isEmpty() || !status.path("phase").asText().equals("Running") || isUnready(status)) {
+    String ip = status.path(hostNetwork ? "hostIP" : "podIP").asString("");
+    if (ip.isEmpty() || !status.path("phase").asString("").equals("Running") || isUnready(status)) {
       return Optional.empty();
     }
-    String annotation = pod.at("/metadata/annotations").path(PORT_ANNOTATION).asText("");
+    String annotation = pod.at("/metadata/annotations").path(PORT_ANNOTATION).asString("");
     if (annotation.isEmpty()) {
       return Optional.of(ip);
     }
@@ -61,7 +61,7 @@ final class KubernetesPods {
             : namedPort(pod, annotation, hostNetwork);
     if (port == 0) {
       LOG.atWarn()
-          .addKeyValue("pod", pod.at("/metadata/name").asText())
+          .addKeyValue("pod", pod.at("/metadata/name").asString(""))
           .addKeyValue("port", annotation)
           .log("skipping a pod whose annotation auto-join-port names no port");
       return Optional.empty();
@@ -74,8 +74,8 @@ final class KubernetesPods {
         .path("conditions")
         .valueStream()
         .anyMatch(condition ->
-            condition.path("type").asText().equals("Ready")
-                && !condition.path("status").asText().equals("True"));
+            condition.path("type").asString("").equals("Ready")
+                && !condition.path("status").asString("").equals("True"));
   }
 
   /// Returns 0 if no container has such a port.
@@ -83,9 +83,9 @@ final class KubernetesPods {
     return pod.at("/spec/containers")
         .valueStream()
         .flatMap(container -> container.path("ports").valueStream())
-        .filter(port -> port.path("name").asText().equals(name))
+        .filter(port -> port.path("name").asString("").equals(name))
         .map(port ->
-            port.path(hostNetwork && port.has("hostPort") ? "hostPort" : "containerPort").asInt())
+            port.path(hostNetwork && port.has("hostPort") ? "hostPort" : "containerPort").asInt(0))
         .findFirst()
         .orElse(0);
   }

@@ -2,7 +2,6 @@ package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -21,6 +20,7 @@ import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import tools.jackson.databind.JsonNode;
 
 /// A request to the API of a platform, bounded in time and in the length of the answer.
 record PlatformRequest(String method, URI uri, Map<String, String> headers, String body) {

@@ -3,8 +3,6 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LoginRoutesTest {
@@ -149,12 +149,12 @@ class LoginRoutesTest {
                   + provider.pem()
                   + "\"]");
       JsonNode token = token(login(method, provider.sign(CLAIMS)));
-      assertThat(token.get("Description").textValue())
+      assertThat(token.get("Description").stringValue())
           .isEqualTo("token created via login: {\"a\":\"b\"}");
       assertThat(token.get("Local").booleanValue()).isTrue();
-      assertThat(token.get("AuthMethod").textValue()).isEqualTo(method);
+      assertThat(token.get("AuthMethod").stringValue()).isEqualTo(method);
       assertThat(token.has("ExpirationTime")).isTrue();
-      assertThat(token.at("/ServiceIdentities/0/ServiceName").textValue()).isEqualTo("svc-web");
+      assertThat(token.at("/ServiceIdentities/0/ServiceName").stringValue()).isEqualTo("svc-web");
     }
   }
 
@@ -272,7 +272,7 @@ class LoginRoutesTest {
       bind(method, "node", "n", "ops in list.groups");
       JsonNode token = token(login(method, provider.sign(CLAIMS)));
       assertThat(token.get("Roles")).hasSize(1);
-      assertThat(token.at("/Policies/0/Name").textValue()).isEqualTo("developers");
+      assertThat(token.at("/Policies/0/Name").stringValue()).isEqualTo("developers");
       assertThat(token.has("NodeIdentities")).isFalse();
     }
   }
@@ -299,10 +299,10 @@ class LoginRoutesTest {
           "{\"aud\":\"consul.io\",\"nbf\":1,\"exp\":4000000000,\"nomad_namespace\":\"default\","
               + "\"nomad_job_id\":\"shop\",";
       JsonNode task = token(login(method, nomad.sign(claims + "\"nomad_task\":\"server\"}")));
-      assertThat(task.at("/Roles/0/Name").textValue()).isEqualTo("nomad-default-tasks");
+      assertThat(task.at("/Roles/0/Name").stringValue()).isEqualTo("nomad-default-tasks");
       assertThat(task.has("ServiceIdentities")).isFalse();
       JsonNode service = token(login(method, nomad.sign(claims + "\"nomad_service\":\"web\"}")));
-      assertThat(service.at("/ServiceIdentities/0/ServiceName").textValue()).isEqualTo("web");
+      assertThat(service.at("/ServiceIdentities/0/ServiceName").stringValue()).isEqualTo("web");
       assertThat(service.has("Roles")).isFalse();
     }
   }
@@ -365,7 +365,7 @@ class LoginRoutesTest {
   void logoutDeletesTheToken() throws IOException, GeneralSecurityException {
     try (IdentityProvider provider = new IdentityProvider("RS256")) {
       String method = jwtMethod("\"JWTValidationPubKeys\":[\"" + provider.pem() + "\"]");
-      String secret = token(login(method, provider.sign(CLAIMS))).get("SecretID").textValue();
+      String secret = token(login(method, provider.sign(CLAIMS))).get("SecretID").stringValue();
       assertThat(send(secret, "GET", "/v1/acl/token/self", "").status()).isEqualTo(200);
       assertThat(send(secret, "POST", "/v1/acl/logout", "").status()).isEqualTo(200);
       assertThat(send(secret, "POST", "/v1/acl/logout", "").text()).isEqualTo("ACL not found");
@@ -398,14 +398,14 @@ class LoginRoutesTest {
               + "\"username\":\"system:serviceaccount:prod:web\"}}}");
       kubernetes.on("/api/v1/namespaces/prod/serviceaccounts/web", "{\"metadata\":{}}");
       JsonNode token = token(login(method, "its-jwt"));
-      assertThat(token.at("/ServiceIdentities/0/ServiceName").textValue()).isEqualTo("prod-web");
+      assertThat(token.at("/ServiceIdentities/0/ServiceName").stringValue()).isEqualTo("prod-web");
       assertThat(kubernetes.requests)
           .anyMatch(it ->
               it.startsWith("POST " + reviews + " Bearer reviewer {") && it.contains("its-jwt"));
       kubernetes.on(
           "/api/v1/namespaces/prod/serviceaccounts/web",
           "{\"metadata\":{\"annotations\":{\"consul.hashicorp.com/service-name\":\"shop\"}}}");
-      assertThat(token(login(method, "x")).at("/ServiceIdentities/0/ServiceName").textValue())
+      assertThat(token(login(method, "x")).at("/ServiceIdentities/0/ServiceName").stringValue())
           .isEqualTo("prod-shop");
     }
   }

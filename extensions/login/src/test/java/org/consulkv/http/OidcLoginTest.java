@@ -2,9 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;
@@ -18,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OidcLoginTest {
@@ -88,7 +88,7 @@ class OidcLoginTest {
                 "n",
                 "Meta",
                 Map.of("a", "b")));
-    return URI.create(json(answer).path("AuthURL").asText());
+    return URI.create(json(answer).path("AuthURL").asString());
   }
 
   private Answer callback(String method, Map<String, String> redirect, String nonce)
@@ -117,10 +117,10 @@ class OidcLoginTest {
   @Test
   void createsATokenFromTheClaimsOfIdTokenAndUserInfo() throws IOException {
     JsonNode token = json(login("sso"));
-    assertThat(token.at("/ServiceIdentities/0/ServiceName").asText()).isEqualTo("alice");
-    assertThat(token.path("Description").asText())
+    assertThat(token.at("/ServiceIdentities/0/ServiceName").asString()).isEqualTo("alice");
+    assertThat(token.path("Description").asString())
         .isEqualTo("token created via OIDC login: {\"a\":\"b\"}");
-    json(api.send(token.path("SecretID").asText(), "POST", "/v1/acl/logout", ""));
+    json(api.send(token.path("SecretID").asString(), "POST", "/v1/acl/logout", ""));
   }
 
   private String signedUserInfo(String changes) throws IOException, GeneralSecurityException {
@@ -203,6 +203,7 @@ class OidcLoginTest {
           iss    | "other" | another issuer
           aud    | "other" | another audience
           azp    | "other" | another client
+          azp    | []      | another client
           exp    | 1000    | expired
           exp    | null    | lacks the claim
           sub    | "2"     | another user

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +21,8 @@ import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Cases that the recorded scenarios in `connect` do not cover.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -80,11 +80,11 @@ class ConnectRoutesTest {
   @Test
   void createsUpdatesAndDeletesById() throws IOException {
     String body = "{'SourceName':'a','DestinationName':'old','Action':'allow','Meta':{'k':'v'}}";
-    String path = INTENTIONS + "/" + call("POST", INTENTIONS, body).path("ID").asText();
+    String path = INTENTIONS + "/" + call("POST", INTENTIONS, body).path("ID").asString();
     assertThat(send("POST", INTENTIONS, MANAGEMENT, body).text()).contains("more than once");
     call("PUT", exact("b", "old"), ALLOW);
     JsonNode created = call("GET", path, "");
-    assertThat(created.at("/Meta/k").asText()).isEqualTo("v");
+    assertThat(created.at("/Meta/k").asString()).isEqualTo("v");
     assertThat(allowed("a", "old")).isTrue();
 
     assertThat(call("PUT", path, body.replace("allow", "deny")).path("ID"))
@@ -149,7 +149,7 @@ class ConnectRoutesTest {
     call("PUT", exact("mine", "db"), ALLOW);
     call("PUT", exact("other", "db"), ALLOW);
     String token = api.token("service \"mine\" { policy = \"write\" intentions = \"write\" }");
-    assertThat(json(send("GET", INTENTIONS, token, "")).findValuesAsText("SourceName"))
+    assertThat(json(send("GET", INTENTIONS, token, "")).findValuesAsString("SourceName"))
         .contains("mine")
         .doesNotContain("other");
     assertThat(send("DELETE", exact("mine", "db"), token, "").status()).isEqualTo(403);
@@ -232,7 +232,7 @@ class ConnectRoutesTest {
   void blocksUntilOneIntentionIsCreatedOrDeleted() throws Exception {
     assertThat(afterWrite(exact("a", "one"), MANAGEMENT, "PUT", ALLOW).text()).contains("allow");
     String body = "{'SourceName':'b','DestinationName':'one','Action':'allow'}";
-    String path = INTENTIONS + "/" + call("POST", INTENTIONS, body).path("ID").asText();
+    String path = INTENTIONS + "/" + call("POST", INTENTIONS, body).path("ID").asString();
     assertThat(afterWrite(path, MANAGEMENT, "DELETE", "").status()).isEqualTo(404);
   }
 
@@ -285,7 +285,7 @@ class ConnectRoutesTest {
               .stored()
               .orElseThrow()
               .activeRoot();
-      assertThat(roots.at("/Roots/0/RootCert").asText()).isEqualTo(stored);
+      assertThat(roots.at("/Roots/0/RootCert").asString()).isEqualTo(stored);
       assertThat(json(client.get("/v1/agent/connect/ca/roots").answer())).isEqualTo(roots);
       assertThat(client.get(ROOTS + "?pem=true").answer().text()).isEqualTo(stored);
       assertThat(client.get(ROOTS + "?pem=maybe").answer().status()).isEqualTo(400);
@@ -329,7 +329,9 @@ class ConnectRoutesTest {
         RawClient follower = cluster.toFollower()) {
       cluster.log.follow(Duration.ZERO);
       assertThat(
-              json(follower.get("/v1/agent/connect/ca/leaf/web").answer()).path("Service").asText())
+              json(follower.get("/v1/agent/connect/ca/leaf/web").answer())
+                  .path("Service")
+                  .asString())
           .isEqualTo("web");
     }
   }

@@ -2,8 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Cases that the recorded scenarios about discovery chains and the topology do not cover.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -67,11 +67,11 @@ class DiscoveryChainRoutesTest {
     split("b", "b", "c");
     split("a", "b", "a");
     JsonNode splitter = call("GET", CHAIN + "a", "").at("/Chain/Nodes/splitter:a.default");
-    assertThat(splitter.findValuesAsText("Weight")).containsExactly("6.25", "18.75", "75");
-    assertThat(splitter.findValuesAsText("NextNode"))
+    assertThat(splitter.findValuesAsString("Weight")).containsExactly("6.25", "18.75", "75");
+    assertThat(splitter.findValuesAsString("NextNode"))
         .containsExactly(
             "resolver:b.default.dc1", "resolver:c.default.dc1", "resolver:a.default.dc1");
-    assertThat(splitter.at("/LoadBalancer/Policy").asText()).isEqualTo("maglev");
+    assertThat(splitter.at("/LoadBalancer/Policy").asString()).isEqualTo("maglev");
     assertThat(call("POST", CHAIN + "a", "{'override_protocol':'TCP'}").at("/Chain/Nodes"))
         .hasSize(1);
   }
@@ -84,7 +84,7 @@ class DiscoveryChainRoutesTest {
 
     assertThat(call("GET", CHAIN + "plain", "").at("/Chain/Default").asBoolean()).isTrue();
     for (String name : List.of("slow", "alias", "halves")) {
-      assertThat(call("GET", CHAIN + name, "").at("/Chain/Default").asText()).isEqualTo("false");
+      assertThat(call("GET", CHAIN + name, "").at("/Chain/Default").asString()).isEqualTo("false");
     }
   }
 
@@ -97,13 +97,13 @@ class DiscoveryChainRoutesTest {
     entry("service-resolver", "old", "'Redirect':{'Service':'new','Datacenter':'dc2'}");
     JsonNode chain = call("GET", CHAIN + "old", "").path("Chain");
     assertThat(chain.at("/Nodes/resolver:v1.new.default.dc2/Resolver/Failover/Targets"))
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .containsExactly("v1.new.default.dc1");
-    assertThat(chain.at("/Targets/v1.new.default.dc2/MeshGateway/Mode").asText())
+    assertThat(chain.at("/Targets/v1.new.default.dc2/MeshGateway/Mode").asString())
         .isEqualTo("local");
     assertThat(
             call("POST", CHAIN + "old", "{'OverrideMeshGateway':{'Mode':'remote'}}")
-                .findValuesAsText("Mode"))
+                .findValuesAsString("Mode"))
         .containsExactly("remote");
   }
 
@@ -115,7 +115,7 @@ class DiscoveryChainRoutesTest {
       client.get(CHAIN + "late?token=" + RunningApi.MANAGEMENT + "&index=" + index);
       Await.until(() -> api.parked() > 0);
       entry("service-defaults", "late", "'ExternalSNI':'example.com'");
-      assertThat(json(client.answer()).findValuesAsText("SNI")).containsExactly("example.com");
+      assertThat(json(client.answer()).findValuesAsString("SNI")).containsExactly("example.com");
     }
   }
 
@@ -149,11 +149,12 @@ class DiscoveryChainRoutesTest {
                 .at("/Upstreams/0/Intention/Allowed")
                 .asBoolean())
         .isTrue();
-    assertThat(call("GET", ui + "service-topology/db?kind=", "").at("/Downstreams/0/Name").asText())
+    assertThat(
+            call("GET", ui + "service-topology/db?kind=", "").at("/Downstreams/0/Name").asString())
         .isEqualTo("web");
     assertThat(call("GET", ui + "gateway-services-nodes/out", "").at("/0/InstanceCount").asInt())
         .isOne();
-    assertThat(call("GET", ui + "gateway-intentions/out", "").at("/0/SourceName").asText())
+    assertThat(call("GET", ui + "gateway-intentions/out", "").at("/0/SourceName").asString())
         .isEqualTo("web");
 
     String token = api.token("service \"db\" { policy = \"read\" }");

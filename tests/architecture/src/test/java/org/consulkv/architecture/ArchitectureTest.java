@@ -28,7 +28,7 @@ class ArchitectureTest {
   private static final String[] LIBRARIES = {
     "org.apache.ratis..",
     "io.netty..",
-    "com.fasterxml..",
+    "tools.jackson..",
     "org.slf4j..",
     "ch.qos..",
     "io.micrometer.."

@@ -2,7 +2,6 @@ package org.consulkv.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +64,6 @@ final class Stack {
         classPath.add(file.toUri().toURL());
       }
     }
-    classPath.add(locationOf(JsonFactory.class)); // for our client, where Spring Boot has none
     loader =
         new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     assertThat(

@@ -2,10 +2,7 @@ package org.consulkv.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +21,8 @@ import org.consulkv.differential.Probe.Report;
 import org.consulkv.differential.Stack.Application;
 import org.consulkv.junit.TestConsul;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// An agent, and the applications that run against it.
 ///
@@ -106,14 +105,14 @@ final class Testbed {
     Await.until(() -> !ownEntries("services", "Service").isEmpty());
     Map<String, String> values = new TreeMap<>();
     for (JsonNode service : ownEntries("services", "Service")) {
-      String name = service.path("Service").asText();
+      String name = service.path("Service").asString();
       for (String field : List.of("ID", "Address", "Port", "EnableTagOverride")) {
-        values.put(name + " " + field, service.path(field).asText());
+        values.put(name + " " + field, service.path(field).asString());
       }
       values.put(name + " Tags", service.path("Tags").valueStream().toList().toString());
       service
           .path("Meta")
-          .forEachEntry((key, value) -> values.put(name + " Meta." + key, value.asText()));
+          .forEachEntry((key, value) -> values.put(name + " Meta." + key, value.asString()));
     }
     if (withCheck) {
       Await.until(
@@ -132,14 +131,14 @@ final class Testbed {
   /// Returns the types of the running application's checks, such as `http`.
   List<String> checkTypes() {
     return ownEntries("checks", "ServiceName").stream()
-        .map(check -> check.path("Type").asText())
+        .map(check -> check.path("Type").asString())
         .toList();
   }
 
   private Optional<String> checkedUrl() {
     return ownEntries("checks", "ServiceName").stream()
-        .filter(check -> !check.path("ServiceName").asText().endsWith("-management"))
-        .flatMap(check -> CHECKED_URL.matcher(check.path("Output").asText()).results())
+        .filter(check -> !check.path("ServiceName").asString().endsWith("-management"))
+        .flatMap(check -> CHECKED_URL.matcher(check.path("Output").asString()).results())
         .map(MatchResult::group)
         .findFirst();
   }
@@ -147,16 +146,12 @@ final class Testbed {
   private List<JsonNode> ownEntries(String kind, String nameField) {
     return get("/v1/agent/" + kind)
         .valueStream()
-        .filter(entry -> !entry.path(nameField).asText().equals(Probe.CALLED_SERVICE))
+        .filter(entry -> !entry.path(nameField).asString().equals(Probe.CALLED_SERVICE))
         .toList();
   }
 
   private JsonNode get(String path) {
-    try {
-      return JSON.readTree(client.request("GET", path, ""));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(client.request("GET", path, ""));
   }
 
   /// Names the mismatches before the input, which is long.

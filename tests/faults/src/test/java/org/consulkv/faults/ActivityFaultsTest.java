@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// After an incident, the activity log says what happened and in which order, and those who have
 /// followed it have got each row once.
@@ -85,9 +85,9 @@ class ActivityFaultsTest {
       List<JsonNode> elections = rows(agent, "?filter=Kind==leader");
       assertThat(elections)
           .anySatisfy(row -> {
-            assertThat(row.path("Reason").asText())
+            assertThat(row.path("Reason").asString())
                 .containsPattern("(restarted|not back yet): .*" + name);
-            assertThat(GoDuration.parse(row.path("Leaderless").asText("0s")))
+            assertThat(GoDuration.parse(row.path("Leaderless").asString("0s")))
                 .isGreaterThanOrEqualTo(outage);
           });
       assertEachRowArrivesOnce(agent, watched, followed);
@@ -134,10 +134,12 @@ class ActivityFaultsTest {
     List<JsonNode> printed = lines(followed);
     assertThat(ids(printed)).startsWith(all.toArray(Long[]::new)).doesNotHaveDuplicates();
     assertThat(printed.stream().map(row -> row.path("Index").asLong()).toList()).isSorted();
-    assertThat(printed).filteredOn(row -> row.path("Key").asText().equals("app/color")).hasSize(2);
+    assertThat(printed)
+        .filteredOn(row -> row.path("Key").asString().equals("app/color"))
+        .hasSize(2);
     assertThat(lines(watched))
         .filteredOn(row -> row.path("Failure").asBoolean())
-        .filteredOn(row -> row.path("ServiceName").asText().equals("web"))
+        .filteredOn(row -> row.path("ServiceName").asString().equals("web"))
         .as("only the crash is a failure, and neither start")
         .hasSize(1);
   }
@@ -195,7 +197,7 @@ class ActivityFaultsTest {
   /// A change of a key has no ID.
   private static List<Long> ids(List<JsonNode> rows) {
     return rows.stream()
-        .filter(row -> !row.path("Kind").asText().equals("value"))
+        .filter(row -> !row.path("Kind").asString().equals("value"))
         .map(row -> row.path("ID").asLong())
         .toList();
   }

@@ -169,7 +169,7 @@ final class DiskCluster implements AutoCloseable {
 
   private static long raftStatistic(Node server, String name) {
     String self = server.client().get("/v1/agent/self").reply().body();
-    return Long.parseLong(KvJson.tree(self).requiredAt("/Stats/raft/" + name).asText());
+    return Long.parseLong(KvJson.tree(self).requiredAt("/Stats/raft/" + name).asString());
   }
 
   @Override

@@ -2,7 +2,6 @@ package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// The first finding of `consul doctor` names each fault of the suite, and none remains afterwards.
 /// The switches have no default, so a new fault needs an expectation.
@@ -185,8 +185,8 @@ class DoctorFaultsTest {
     assertThat(output).contains("{").doesNotContain("Exception", "java.");
     JsonNode report = KvJson.tree(output.substring(output.indexOf('{')));
     for (JsonNode finding : report.path("Findings")) {
-      String id = finding.path("ID").asText();
-      if (!UNRELATED.matcher(finding.path("Severity").asText() + " " + id).matches()) {
+      String id = finding.path("ID").asString();
+      if (!UNRELATED.matcher(finding.path("Severity").asString() + " " + id).matches()) {
         return id + " " + finding.path("Evidence");
       }
     }

@@ -55,7 +55,7 @@ class LateHeartbeatsTest {
 
     /// The current status comes first, and the history of the check follows.
     List<String> statuses(Node agent) {
-      return KvJson.tree(agent.client().get(health).reply().body()).findValuesAsText("Status");
+      return KvJson.tree(agent.client().get(health).reply().body()).findValuesAsString("Status");
     }
 
     void await(Node agent, String status) {
@@ -223,7 +223,7 @@ class LateHeartbeatsTest {
       Supplier<List<String>> checked =
           () ->
               KvJson.tree(server.client().get("/v1/agent/checks?agentless").reply().body())
-                  .findValuesAsText("CheckID")
+                  .findValuesAsString("CheckID")
                   .stream()
                   .sorted()
                   .toList();

@@ -106,7 +106,8 @@ class PausedExpiryTest {
   }
 
   private static String lock(Node agent, String definition) {
-    String session = KvJson.tree(put(agent, "/v1/session/create", definition)).path("ID").asText();
+    String session =
+        KvJson.tree(put(agent, "/v1/session/create", definition)).path("ID").asString();
     assertThat(new Kv(agent.client()).acquire("lock", session, "").get()).isTrue();
     return session;
   }

@@ -124,7 +124,7 @@ class RetryableWritesTest {
         .isInstanceOfSatisfying(
             Answer.Reply.class,
             reply ->
-                assertThat(KvJson.tree(reply.body()).findValuesAsText("ID"))
+                assertThat(KvJson.tree(reply.body()).findValuesAsString("ID"))
                     .containsAll(sessions)
                     .hasSizeLessThanOrEqualTo(sessions.size() + failures.size()));
     Replicas.assertAgree(cluster.nodes());

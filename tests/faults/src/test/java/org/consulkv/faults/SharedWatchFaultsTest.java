@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Three secure servers share the watch that `consul alert setup` has written, and post to a real
 /// receiver while they are killed, frozen and restarted.
@@ -89,7 +89,7 @@ class SharedWatchFaultsTest {
     fail(server);
     awaitAll(server);
     assertThat(received)
-        .filteredOn(row -> row.path("Node").asText().equals("alerting"))
+        .filteredOn(row -> row.path("Node").asString().equals("alerting"))
         .hasSize(failures);
   }
 
@@ -143,7 +143,7 @@ class SharedWatchFaultsTest {
           try (exchange) {
             JsonNode body =
                 KvJson.tree(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            if (!isAway && !body.path("text").asText().isEmpty()) {
+            if (!isAway && !body.path("text").asString().isEmpty()) {
               body.path("rows").forEach(received::add);
               exchange.sendResponseHeaders(200, -1);
             }
@@ -188,7 +188,7 @@ class SharedWatchFaultsTest {
                 succeed(
                     "read the log",
                     () -> server.client().get("/v1/activity?node=alerting&filter=Failure==true")))
-            .findValuesAsText("ID");
+            .findValuesAsString("ID");
     assertThat(recorded).hasSize(failures);
     await("all failures", () -> ids().containsAll(recorded));
     assertThat(ids().stream().distinct().filter(recorded::contains))
@@ -196,11 +196,11 @@ class SharedWatchFaultsTest {
   }
 
   private List<String> ids() {
-    return received.stream().map(row -> row.path("ID").asText()).toList();
+    return received.stream().map(row -> row.path("ID").asString()).toList();
   }
 
   private List<String> kinds() {
-    return received.stream().map(row -> row.path("Kind").asText()).toList();
+    return received.stream().map(row -> row.path("Kind").asString()).toList();
   }
 
   private static JsonNode watch(Node server) {
@@ -212,7 +212,7 @@ class SharedWatchFaultsTest {
     Supplier<Optional<Node>> sender =
         () ->
             cluster.nodes().stream()
-                .filter(it -> watch(it).path("Sender").asText().equals(it.settings().name()))
+                .filter(it -> watch(it).path("Sender").asString().equals(it.settings().name()))
                 .findFirst();
     await("a sender", () -> sender.get().isPresent());
     return sender.get().orElseThrow();

@@ -58,7 +58,7 @@ class AgentRestartTest {
             }
           });
       awaitListed(3, ofSeconds(30));
-      String session = put("/v1/session/create", "").json().path("ID").asText();
+      String session = put("/v1/session/create", "").json().path("ID").asString();
       put("/v1/kv/lock/%s?acquire=%s".formatted(agent, session), "");
       operator.sleep(ofSeconds(5));
     }
@@ -79,7 +79,7 @@ class AgentRestartTest {
       return get(operator, LOOKUP)
           .json()
           .valueStream()
-          .filter(it -> it.at("/Node/Node").asText().equals(agent.name()))
+          .filter(it -> it.at("/Node/Node").asString().equals(agent.name()))
           .count();
     }
 
@@ -108,7 +108,7 @@ class AgentRestartTest {
           .json()
           .valueStream()
           .anyMatch(it ->
-              it.path("Name").asText().equals(agent.name()) && it.path("Restarting").asBoolean());
+              it.path("Name").asString().equals(agent.name()) && it.path("Restarting").asBoolean());
     }
   }
 

@@ -84,8 +84,8 @@ final class ClusterJudge {
                     .json()
                     .valueStream()
                     .filter(it ->
-                        it.path("CheckID").asText().equals("serfHealth")
-                            && isNode(it.path("Node").asText()))
+                        it.path("CheckID").asString().equals("serfHealth")
+                            && isNode(it.path("Node").asString()))
                     .count()
                 == cluster.nodes().size()
         ? ""

@@ -63,7 +63,7 @@ class ExpiryTest {
           put("/v1/catalog/register", "{\"Node\":\"locks\",\"Address\":\"10.1.0.2\"}");
           String session = "{\"Node\":\"locks\",\"NodeChecks\":[],\"TTL\":\"10s\"}";
           yield "/v1/session/renew/"
-              + put("/v1/session/create", session).json().path("ID").asText();
+              + put("/v1/session/create", session).json().path("ID").asString();
         }
         case KEY -> {
           put("/v1/kv/web?ttl=20s", "");

@@ -82,7 +82,7 @@ class RepeatedQueryTest {
         manage(operator, Request.put("/v1/acl/policy", "{\"Name\": \"shown\"}"))
             .json()
             .path("ID")
-            .asText();
+            .asString();
     String token =
         "{\"SecretID\": \"%s\", \"Policies\": [{\"Name\": \"shown\"}]}".formatted(SECRET);
     manage(operator, Request.put("/v1/acl/token", token));

@@ -54,7 +54,7 @@ class RestoredFencingTest {
             .require(Request.put("/v1/session/create", "{\"Node\": \"locks\", \"NodeChecks\": []}"))
             .json()
             .path("ID")
-            .asText();
+            .asString();
     for (int i = 0; i < 50; i++) {
       long token =
           Long.parseLong(

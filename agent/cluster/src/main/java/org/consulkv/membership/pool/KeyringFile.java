@@ -1,9 +1,5 @@
 package org.consulkv.membership.pool;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -19,6 +15,13 @@ import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.gossip.serf.Keyring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// The file with the gossip keys of a pool: a JSON list that starts with the primary key. If the
 /// file exists, the configured key is ignored, because keys can change at run time.
@@ -111,16 +114,18 @@ public final class KeyringFile {
 
   private static Keyring parse(String text) throws IOException {
     List<Bytes> keys = new ArrayList<>();
-    try (JsonParser in = new JsonFactory().createParser(text)) {
+    try (JsonParser in = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
       if (in.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("not a JSON list of keys");
       }
       while (in.nextToken() == JsonToken.VALUE_STRING) {
-        keys.add(Keyring.decoded(in.getText()));
+        keys.add(Keyring.decoded(in.getString()));
       }
       if (in.currentToken() != JsonToken.END_ARRAY) {
         throw new IOException("not a JSON list of keys");
       }
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
     }
     return new Keyring(keys);
   }
@@ -147,7 +152,7 @@ public final class KeyringFile {
       return;
     }
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+    try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartArray();
       for (Bytes key : keys.keys()) {
         json.writeString(Keyring.encoded(key));

@@ -1,7 +1,5 @@
 package org.consulkv.routing.acl;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -20,6 +18,9 @@ import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// The secrets of the agent's own tokens: from the configuration, unless they are replaced through
 /// the API. With `acl.enable_token_persistence`, replacements are saved in a file that only the
@@ -281,10 +282,11 @@ public final class AgentTokens {
   private static void write(Path to, Map<Kind, String> tokens) {
     StringWriter text = new StringWriter();
     try {
-      try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+      try (JsonGenerator json =
+          new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
         json.writeStartObject();
         for (Map.Entry<Kind, String> token : tokens.entrySet()) {
-          json.writeStringField(token.getKey().word(), token.getValue());
+          json.writeStringProperty(token.getKey().word(), token.getValue());
         }
         json.writeEndObject();
       }

@@ -1,8 +1,5 @@
 package org.consulkv.runtime.bootstrap;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +11,11 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.ports.LogStatus.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// `raft/peers.json` in the data directory: the members of the Raft group after most servers were
 /// lost permanently. It is a list of objects with `id`, `address` and `non_voter`, which is read
@@ -59,7 +61,7 @@ public final class PeersFile {
           .addKeyValue("servers", members.size())
           .log("recovered the Raft group with the servers in peers.json");
       DurableFiles.delete(path); // durable, or a power failure could bring it back
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | JacksonException | IllegalArgumentException e) {
       throw new AgentException(
           "Failed to start Consul server: Failed to start Raft: recovery failed to parse or apply "
               + path
@@ -71,7 +73,7 @@ public final class PeersFile {
 
   private List<Peer> read() throws IOException {
     List<Peer> members = new ArrayList<>();
-    try (JsonParser json = JSON.createParser(TextFiles.read(path))) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), TextFiles.read(path))) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("expected a list of servers");
       }
@@ -89,12 +91,12 @@ public final class PeersFile {
     String id = "";
     String address = "";
     boolean voter = true;
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
       String name = json.currentName();
       json.nextToken();
       switch (name) {
-        case "id" -> id = json.getText();
-        case "address" -> address = json.getText();
+        case "id" -> id = json.getString();
+        case "address" -> address = json.getString();
         case "non_voter" -> voter = !json.getBooleanValue();
         default ->
             throw new IOException(

@@ -1,7 +1,5 @@
 package org.consulkv.runtime.secure;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -36,6 +34,11 @@ import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.routing.tls.ServerNames;
 import org.consulkv.routing.tls.TlsFiles;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultPrettyPrinter;
 
 /// The directory `secure` in the data directory, and the join files: JSON objects with the names
 /// and contents of the files that another agent needs. Only the owner can read them.
@@ -256,13 +259,20 @@ record SecureFiles(Path directory) {
   }
 
   /// Encodes those of the files that an agent with this role may have.
-  private static String joinFile(boolean server, Map<String, String> contents) throws IOException {
+  private static String joinFile(boolean server, Map<String, String> contents) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
+    var indented =
+        new ObjectWriteContext.Base() {
+          @Override
+          public PrettyPrinter getPrettyPrinter() {
+            return new DefaultPrettyPrinter();
+          }
+        };
+    try (JsonGenerator json = new JsonFactory().createGenerator(indented, text)) {
       json.writeStartObject();
       for (String name : server ? OF_SERVERS : OF_CLIENTS) {
         if (contents.containsKey(name)) {
-          json.writeStringField(name, contents.get(name));
+          json.writeStringProperty(name, contents.get(name));
         }
       }
       json.writeEndObject();

@@ -204,10 +204,10 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
     Object version = agent.self().config().get("Version");
     request.json(json -> {
       json.writeStartObject();
-      json.writeStringField("SHA", Release.current().commit());
-      json.writeStringField("BuildDate", Release.current().date());
-      json.writeStringField("HumanVersion", String.valueOf(version));
-      json.writeStringField("FIPS", "");
+      json.writeStringProperty("SHA", Release.current().commit());
+      json.writeStringProperty("BuildDate", Release.current().date());
+      json.writeStringProperty("HumanVersion", String.valueOf(version));
+      json.writeStringProperty("FIPS", "");
       json.writeEndObject();
     });
   }

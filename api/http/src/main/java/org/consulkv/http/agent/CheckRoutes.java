@@ -170,7 +170,7 @@ public final class CheckRoutes {
         json -> {
           json.writeStartObject();
           for (Check check : checks) {
-            json.writeFieldName(check.id());
+            json.writeName(check.id());
             CatalogJson.CHECK.write(json, check);
           }
           json.writeEndObject();

@@ -5,24 +5,22 @@ import static org.consulkv.server.format.json.JsonTypes.DOCUMENT;
 import static org.consulkv.server.format.json.JsonTypes.INT32;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import org.consulkv.registry.local.LocalHealth;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes the health of a local service.
 final class LocalHealthJson {
   private LocalHealthJson() {}
 
-  static void write(JsonGenerator json, LocalHealth health, ServiceJson serviceJson)
-      throws IOException {
+  static void write(JsonGenerator json, LocalHealth health, ServiceJson serviceJson) {
     json.writeStartObject();
-    json.writeStringField("AggregatedStatus", health.status().text());
-    json.writeFieldName("Service");
+    json.writeStringProperty("AggregatedStatus", health.status().text());
+    json.writeName("Service");
     serviceJson.write(json, health.service());
-    json.writeArrayFieldStart("Checks");
+    json.writeArrayPropertyStart("Checks");
     for (Check check : health.checks()) {
       CHECK.write(json, check);
     }

@@ -128,9 +128,9 @@ public final class LocalHealthRoutes {
                 return;
               }
               json.writeStartObject();
-              json.writeStringField("AggregatedStatus", LocalHealth.Status.CRITICAL.text());
-              json.writeNullField("Service");
-              json.writeNullField("Checks");
+              json.writeStringProperty("AggregatedStatus", LocalHealth.Status.CRITICAL.text());
+              json.writeNullProperty("Service");
+              json.writeNullProperty("Checks");
               json.writeEndObject();
             });
   }

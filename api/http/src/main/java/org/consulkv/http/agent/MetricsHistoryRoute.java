@@ -1,7 +1,5 @@
 package org.consulkv.http.agent;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
@@ -10,6 +8,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.MetricsHistory;
+import tools.jackson.core.JsonGenerator;
 
 /// `GET /v1/agent/metrics/history`: selected metrics of the last hour. Consul has no such endpoint.
 public record MetricsHistoryRoute(Metrics metrics) {
@@ -25,13 +24,13 @@ public record MetricsHistoryRoute(Metrics metrics) {
     MetricsHistory history = metrics.history();
     request.json(json -> {
       json.writeStartObject();
-      json.writeStringField("Node", request.head().nodeName());
-      json.writeArrayFieldStart("Times");
+      json.writeStringProperty("Node", request.head().nodeName());
+      json.writeArrayPropertyStart("Times");
       for (Instant time : history.times()) {
         json.writeNumber(time.getEpochSecond());
       }
       json.writeEndArray();
-      json.writeObjectFieldStart("Series");
+      json.writeObjectPropertyStart("Series");
       for (var series : history.series().entrySet()) {
         write(json, series.getKey(), series.getValue());
       }
@@ -40,9 +39,8 @@ public record MetricsHistoryRoute(Metrics metrics) {
     });
   }
 
-  private static void write(JsonGenerator json, String name, List<Float> values)
-      throws IOException {
-    json.writeArrayFieldStart(name);
+  private static void write(JsonGenerator json, String name, List<Float> values) {
+    json.writeArrayPropertyStart(name);
     for (float value : values) {
       if (Float.isFinite(value)) {
         json.writeNumber(value);

@@ -4,8 +4,6 @@ import static org.consulkv.server.format.json.FieldOption.NULL_AS_EMPTY;
 import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.HexFormat;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.http.route.ApiRequest;
@@ -18,6 +16,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes the JSON of local services.
 ///
@@ -47,12 +46,12 @@ public record ServiceJson(String datacenter) {
     return MeshValidator.isProxyOrGateway(service) ? service.mesh().proxy() : null;
   }
 
-  void write(JsonGenerator json, Service service) throws IOException {
+  void write(JsonGenerator json, Service service) {
     write(json, service, "");
   }
 
   /// @param hash the value of `ContentHash`; empty to omit the field
-  void write(JsonGenerator json, Service service, String hash) throws IOException {
+  void write(JsonGenerator json, Service service, String hash) {
     LOCAL_SERVICE.write(json, new Shown(service, hash, datacenter));
   }
 
@@ -73,10 +72,10 @@ public record ServiceJson(String datacenter) {
   }
 
   /// Writes an object with all services by id.
-  void map(JsonGenerator json, Iterable<Service> services) throws IOException {
+  void map(JsonGenerator json, Iterable<Service> services) {
     json.writeStartObject();
     for (Service service : services) {
-      json.writeFieldName(service.id());
+      json.writeName(service.id());
       write(json, service);
     }
     json.writeEndObject();

@@ -1,8 +1,5 @@
 package org.consulkv.http.openapi;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +14,9 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.schema.Schema;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Builds the OpenAPI 3.1 document from the routes and their [Description]s.
 final class OpenApiDocument {
@@ -61,7 +61,7 @@ final class OpenApiDocument {
         .put("name", "X-Consul-Token");
     schemes.putObject("bearer").put("type", "http").put("scheme", "bearer");
     ArrayNode alternatives = document.putArray("security");
-    schemes.fieldNames().forEachRemaining(name -> alternatives.addObject().putArray(name));
+    schemes.propertyNames().forEach(name -> alternatives.addObject().putArray(name));
     alternatives.addObject(); // no token
   }
 

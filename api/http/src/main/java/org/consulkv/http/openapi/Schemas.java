@@ -1,8 +1,5 @@
 package org.consulkv.http.openapi;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +16,9 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonScalar;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.MappedField;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Translates the types of the API and their mappings into JSON Schema.
 final class Schemas {

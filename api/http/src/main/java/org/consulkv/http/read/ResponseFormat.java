@@ -1,6 +1,5 @@
 package org.consulkv.http.read;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.consulkv.http.route.Headers;
 import org.consulkv.server.format.json.Json;
+import tools.jackson.core.JsonGenerator;
 
 /// Encodes one type of result as a response body.
 public interface ResponseFormat<T> {
@@ -42,7 +42,7 @@ public interface ResponseFormat<T> {
 
   /// Writes a value as JSON.
   interface JsonWriter<T> {
-    void write(JsonGenerator json, T value) throws IOException;
+    void write(JsonGenerator json, T value);
   }
 
   /// A JSON list, with status 200 even if it is empty.

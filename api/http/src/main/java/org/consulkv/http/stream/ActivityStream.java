@@ -2,7 +2,6 @@ package org.consulkv.http.stream;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -16,6 +15,7 @@ import org.consulkv.server.cluster.activity.ActivityPage;
 import org.consulkv.server.cluster.activity.ActivityRead;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.state.activity.Activity;
+import tools.jackson.core.JsonGenerator;
 
 /// A stream of the activity log, with one event for each row. Its position is the id of a row, and
 /// its polls are reads of the next page, which are answered with encoded events.
@@ -103,10 +103,10 @@ public final class ActivityStream extends EventStream {
       Json.write(out, false, json -> write(json, page));
     }
 
-    private void write(JsonGenerator json, ActivityPage page) throws IOException {
+    private void write(JsonGenerator json, ActivityPage page) {
       if (page.hasGap()) {
         String since = Instant.ofEpochMilli(page.completeSinceMillis()).toString();
-        format.write(json, "gap", "", fields -> fields.writeStringField("CompleteSince", since));
+        format.write(json, "gap", "", fields -> fields.writeStringProperty("CompleteSince", since));
       }
       for (Activity row : page.rows()) {
         format.write(
@@ -114,7 +114,7 @@ public final class ActivityStream extends EventStream {
             "activity",
             Long.toString(row.id()),
             fields -> {
-              fields.writeFieldName("Row");
+              fields.writeName("Row");
               ActivityJson.ROW.write(fields, row);
             });
       }

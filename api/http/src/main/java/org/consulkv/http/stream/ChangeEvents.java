@@ -1,17 +1,16 @@
 package org.consulkv.http.stream;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvJson;
 import org.consulkv.state.kv.KvChange;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes a [ChangeSet] as events: its changes, or else `reset`, all entries and `sync`.
 record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
 
   @Override
-  public void write(JsonGenerator json) throws IOException {
+  public void write(JsonGenerator json) {
     if (set.changes().isEmpty()) {
       format.writeReset(json, set.end(), set.entries(), KvJson::fields, _ -> {});
       return;
@@ -25,13 +24,13 @@ record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
     }
   }
 
-  private static void writeFields(JsonGenerator json, KvChange change) throws IOException {
-    json.writeNumberField("Index", change.index());
-    json.writeNumberField("Position", change.position());
-    json.writeBooleanField("Last", change.last());
-    json.writeNumberField("PrevIndex", change.previousIndex());
+  private static void writeFields(JsonGenerator json, KvChange change) {
+    json.writeNumberProperty("Index", change.index());
+    json.writeNumberProperty("Position", change.position());
+    json.writeBooleanProperty("Last", change.last());
+    json.writeNumberProperty("PrevIndex", change.previousIndex());
     if (change.entry() == null) {
-      json.writeFieldName("Key");
+      json.writeName("Key");
       Json.text(json, change.key().encoded().shared());
     } else {
       KvJson.fields(json, change.entry());

@@ -1,7 +1,5 @@
 package org.consulkv.http.stream;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,6 +9,7 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeId;
+import tools.jackson.core.JsonGenerator;
 
 /// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
 enum EventFormat {
@@ -80,13 +79,13 @@ enum EventFormat {
   }
 
   /// Like [#event], for one of several events.
-  void write(JsonGenerator json, String type, String id, Json.Content fields) throws IOException {
-    json.setRootValueSeparator(null);
+  void write(JsonGenerator json, String type, String id, Json.Content fields) {
+
     json.writeRaw(prefix(type, id));
     json.writeStartObject();
-    json.writeStringField("Type", type);
+    json.writeStringProperty("Type", type);
     if (!id.isEmpty()) {
-      json.writeStringField("ID", id);
+      json.writeStringProperty("ID", id);
     }
     fields.write(json);
     json.writeEndObject();
@@ -102,10 +101,9 @@ enum EventFormat {
       ChangeId end,
       Iterable<E> rows,
       ResponseFormat.JsonWriter<E> row,
-      Json.Content beforeSync)
-      throws IOException {
+      Json.Content beforeSync) {
     String incomplete = ChangeId.INCOMPLETE.text();
-    Json.Content index = fields -> fields.writeNumberField("Index", end.index());
+    Json.Content index = fields -> fields.writeNumberProperty("Index", end.index());
     write(json, "reset", incomplete, index);
     for (E one : rows) {
       write(
@@ -127,9 +125,9 @@ enum EventFormat {
         "error",
         "",
         json -> {
-          json.writeNumberField("Status", status);
-          json.writeStringField("Kind", kind.text());
-          json.writeStringField("Message", message);
+          json.writeNumberProperty("Status", status);
+          json.writeStringProperty("Kind", kind.text());
+          json.writeStringProperty("Message", message);
         });
   }
 

@@ -2,7 +2,6 @@ package org.consulkv.http.stream;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.consulkv.base.binary.Bytes;
@@ -16,6 +15,7 @@ import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvJson;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.kv.KvEntry;
+import tools.jackson.core.JsonGenerator;
 
 /// The response to a poll of a stream that follows a view: the instances of a service, or passing
 /// keys. It has the same form as that of a [ChangePoll]. Only the last event has the new position,
@@ -28,9 +28,9 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
   /// The approximate length of a `put`.
   long bytesOf(E row);
 
-  void writePut(JsonGenerator json, Difference<E> difference, E row) throws IOException;
+  void writePut(JsonGenerator json, Difference<E> difference, E row);
 
-  void writeDelete(JsonGenerator json, Difference<E> difference, Bytes id) throws IOException;
+  void writeDelete(JsonGenerator json, Difference<E> difference, Bytes id);
 
   record Instances(EventFormat format) implements RowEvents<Health> {
     @Override
@@ -39,22 +39,20 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
     }
 
     @Override
-    public void writePut(JsonGenerator json, Difference<Health> difference, Health instance)
-        throws IOException {
+    public void writePut(JsonGenerator json, Difference<Health> difference, Health instance) {
       writeName(json, InstanceName.of(instance));
-      json.writeFieldName("Instance");
+      json.writeName("Instance");
       InstanceJson.HEALTH.write(json, instance);
     }
 
     @Override
-    public void writeDelete(JsonGenerator json, Difference<Health> difference, Bytes id)
-        throws IOException {
+    public void writeDelete(JsonGenerator json, Difference<Health> difference, Bytes id) {
       writeName(json, InstanceName.decode(id));
     }
 
-    private static void writeName(JsonGenerator json, InstanceName name) throws IOException {
-      json.writeStringField("Node", name.node());
-      json.writeStringField("ServiceID", name.serviceId());
+    private static void writeName(JsonGenerator json, InstanceName name) {
+      json.writeStringProperty("Node", name.node());
+      json.writeStringProperty("ServiceID", name.serviceId());
     }
   }
 
@@ -65,20 +63,18 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
     }
 
     @Override
-    public void writePut(JsonGenerator json, Difference<KvEntry> difference, KvEntry entry)
-        throws IOException {
+    public void writePut(JsonGenerator json, Difference<KvEntry> difference, KvEntry entry) {
       if (!difference.isReset()) {
-        json.writeNumberField(
+        json.writeNumberProperty(
             "PrevIndex", difference.previous().getOrDefault(entry.key().encoded(), 0L));
       }
       KvJson.fields(json, entry);
     }
 
     @Override
-    public void writeDelete(JsonGenerator json, Difference<KvEntry> difference, Bytes id)
-        throws IOException {
-      json.writeNumberField("PrevIndex", difference.previous().getOrDefault(id, 0L));
-      json.writeFieldName("Key");
+    public void writeDelete(JsonGenerator json, Difference<KvEntry> difference, Bytes id) {
+      json.writeNumberProperty("PrevIndex", difference.previous().getOrDefault(id, 0L));
+      json.writeName("Key");
       Json.text(json, id.shared());
     }
   }
@@ -116,7 +112,7 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
     }
   }
 
-  private void writeReset(JsonGenerator json, Difference<E> all) throws IOException {
+  private void writeReset(JsonGenerator json, Difference<E> all) {
     format()
         .writeReset(
             json,
@@ -126,17 +122,19 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
             events -> writeThreshold(events, all, INCOMPLETE));
   }
 
-  private void writeThreshold(JsonGenerator json, Difference<E> difference, String id)
-      throws IOException {
+  private void writeThreshold(JsonGenerator json, Difference<E> difference, String id) {
     if (difference.threshold().isPresent()) {
       boolean below = difference.threshold().get();
       format()
           .write(
-              json, "threshold", id, fields -> fields.writeBooleanField("BelowThreshold", below));
+              json,
+              "threshold",
+              id,
+              fields -> fields.writeBooleanProperty("BelowThreshold", below));
     }
   }
 
-  private void writeGroup(JsonGenerator json, Difference<E> group) throws IOException {
+  private void writeGroup(JsonGenerator json, Difference<E> group) {
     writeThreshold(json, group, group.size() == 0 ? end(group).text() : INCOMPLETE);
     int position = 0;
     for (Bytes id : group.changes().removed()) {
@@ -148,8 +146,7 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
   }
 
   private void writeChange(
-      JsonGenerator json, String type, Difference<E> group, int position, Json.Content subject)
-      throws IOException {
+      JsonGenerator json, String type, Difference<E> group, int position, Json.Content subject) {
     boolean isLast = position == group.size() - 1;
     format()
         .write(
@@ -157,9 +154,9 @@ sealed interface RowEvents<E> extends ResponseFormat<Difference<E>> {
             type,
             isLast ? end(group).text() : INCOMPLETE,
             fields -> {
-              fields.writeNumberField("Index", group.index());
-              fields.writeNumberField("Position", position);
-              fields.writeBooleanField("Last", isLast);
+              fields.writeNumberProperty("Index", group.index());
+              fields.writeNumberProperty("Position", position);
+              fields.writeBooleanProperty("Last", isLast);
               subject.write(fields);
             });
   }

@@ -1,12 +1,6 @@
 package org.consulkv.interop.snapshot;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +17,12 @@ import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Converts values with any content between MessagePack, [ConfigValue] and the JSON texts in the
 /// settings of proxies.
@@ -56,26 +56,22 @@ final class Documents {
       return "";
     }
     var text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       ConfigJson.write(json, fields);
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write JSON to memory", e);
     }
     return text.toString();
   }
 
   /// @return null for an empty text
   static @Nullable Fields fromJson(String text) {
-    try (JsonParser json = JSON.createParser(text)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
       return json.nextToken() != null && read(json) instanceof Fields fields ? fields : null;
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read the stored settings of a proxy", e);
     }
   }
 
-  private static ConfigValue read(JsonParser json) throws IOException {
+  private static ConfigValue read(JsonParser json) {
     return switch (json.currentToken()) {
-      case VALUE_STRING -> new Text(json.getText());
+      case VALUE_STRING -> new Text(json.getString());
       case VALUE_TRUE, VALUE_FALSE -> new Flag(json.getBooleanValue());
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Numeric(json.getDoubleValue());
       case START_ARRAY -> {
@@ -87,7 +83,7 @@ final class Documents {
       }
       case START_OBJECT -> {
         Map<String, ConfigValue> fields = new TreeMap<>();
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
           json.nextToken();
           fields.put(name, read(json));
         }

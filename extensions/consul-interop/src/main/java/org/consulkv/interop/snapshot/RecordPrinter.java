@@ -1,6 +1,5 @@
 package org.consulkv.interop.snapshot;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +18,7 @@ import org.consulkv.pki.KeyEncryption;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// Prints the records of a `state.bin` as lines of JSON, for `consul snapshot decode`. A native
 /// state is printed as its export, so that both formats have Consul's names of types and fields.
@@ -69,9 +69,9 @@ public final class RecordPrinter {
               false,
               json -> {
                 json.writeStartObject();
-                json.writeFieldName("Data");
+                json.writeName("Data");
                 write(json, records.type() == RecordType.KEY.number, "", records.value());
-                json.writeStringField("Type", RecordType.label(records.type()));
+                json.writeStringProperty("Type", RecordType.label(records.type()));
                 json.writeEndObject();
               }));
       out.write('\n');
@@ -79,13 +79,13 @@ public final class RecordPrinter {
   }
 
   /// Consul's MessagePack encodes text, binary data and times alike, so the name decides.
-  private static void write(JsonGenerator json, boolean isKey, String name, @Nullable Object value)
-      throws IOException {
+  private static void write(
+      JsonGenerator json, boolean isKey, String name, @Nullable Object value) {
     switch (value) {
       case MsgMap map -> {
         json.writeStartObject();
         for (Map.Entry<String, @Nullable Object> field : map.entries().entrySet()) {
-          json.writeFieldName(field.getKey());
+          json.writeName(field.getKey());
           write(json, isKey, field.getKey(), field.getValue());
         }
         json.writeEndObject();

@@ -2,7 +2,6 @@ package org.consulkv.login.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,6 +22,7 @@ import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import tools.jackson.databind.JsonNode;
 
 /// Asks the systems behind auth methods. Every request blocks, for a bounded time, and reads
 /// answers of a bounded length. Callers limit the number of requests.

@@ -1,7 +1,5 @@
 package org.consulkv.login.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -13,6 +11,8 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// A signed token of claims in its compact form (RFC 7515, RFC 7519).
 ///
@@ -53,11 +53,11 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
   ///
   /// @throws LoginException if the auth method does not support the kind of signature
   boolean isSignedBy(JwtConfig config, List<JwtKey> keys) throws LoginException {
-    String algorithm = header.path("alg").asText("");
+    String algorithm = header.path("alg").asString("");
     if (!config.algorithms().contains(algorithm) || header.has("crit")) {
       throw new LoginException("the JWT is signed in a way that the auth method does not support");
     }
-    String id = header.path("kid").asText("");
+    String id = header.path("kid").asString("");
     for (JwtKey key : keys) {
       if ((id.isEmpty() || key.id().isEmpty() || key.id().equals(id))
           && key.verifies(algorithm, signed.toArray(), signature.toArray())) {
@@ -69,7 +69,7 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
 
   /// Checks issuer, audience and times.
   void requireValid(JwtConfig config, Instant now) throws LoginException {
-    if (!config.issuer().isEmpty() && !claims.path("iss").asText("").equals(config.issuer())) {
+    if (!config.issuer().isEmpty() && !claims.path("iss").asString("").equals(config.issuer())) {
       throw new LoginException("the JWT has another issuer");
     }
     List<String> audiences = texts(claims.path("aud"));
@@ -122,8 +122,8 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     if (value.isMissingNode() || value.isNull()) {
       return Optional.empty();
     }
-    double seconds = value.asDouble();
-    if (!value.isNumber() || seconds < 0 || seconds > LATEST_SECOND) {
+    double seconds = value.doubleValue(-1);
+    if (seconds < 0 || seconds > LATEST_SECOND) {
       throw new LoginException("the claim " + claim + " of the JWT is not a time");
     }
     return Optional.of(Instant.ofEpochSecond((long) seconds));
@@ -134,11 +134,11 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     Map<String, String> values = new HashMap<>();
     for (Map.Entry<String, String> mapping : config.claims().entrySet()) {
       JsonNode claim = claim(mapping.getKey());
-      if (claim.isContainerNode()) {
+      if (claim.isContainer()) {
         throw new LoginException("the claim " + mapping.getKey() + " is not a single value");
       }
       if (!claim.isMissingNode()) {
-        values.put(mapping.getValue(), claim.asText());
+        values.put(mapping.getValue(), claim.asString(""));
       }
     }
     Map<String, List<String>> lists = new HashMap<>();
@@ -162,7 +162,7 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
   static List<String> texts(JsonNode value) {
     return (value.isArray() ? value.valueStream() : Stream.of(value))
         .filter(element -> element.isValueNode() && !element.isNull())
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .toList();
   }
 }

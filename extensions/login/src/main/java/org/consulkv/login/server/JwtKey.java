@@ -1,6 +1,5 @@
 package org.consulkv.login.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
+import tools.jackson.databind.JsonNode;
 
 /// A public key that verifies the signatures of JWTs, with Nimbus JOSE+JWT. Ed25519 uses the JDK,
 /// because Nimbus needs another library for it.
@@ -92,16 +92,16 @@ record JwtKey(String id, PublicKey key) {
   static List<JwtKey> fromKeySet(JsonNode set) {
     return set.path("keys")
         .valueStream()
-        .filter(jwk -> jwk.path("use").asText("sig").equals("sig"))
-        .flatMap(
-            jwk -> publicKey(jwk).map(key -> new JwtKey(jwk.path("kid").asText(""), key)).stream())
+        .filter(jwk -> !jwk.hasNonNull("use") || jwk.path("use").asString("").equals("sig"))
+        .flatMap(jwk ->
+            publicKey(jwk).map(key -> new JwtKey(jwk.path("kid").asString(""), key)).stream())
         .toList();
   }
 
   private static Optional<PublicKey> publicKey(JsonNode jwk) {
     Map<String, Object> members = new HashMap<>();
     for (String name : JWK_MEMBERS) {
-      String value = jwk.path(name).textValue();
+      String value = jwk.path(name).stringValue(null);
       if (value != null && value.length() <= MAX_MEMBER_LENGTH) {
         members.put(name, value);
       }

@@ -1,7 +1,5 @@
 package org.consulkv.login.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -14,6 +12,8 @@ import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// Caches the public keys that auth methods fetch from URLs. Each URL has at most one fetch in
 /// progress, whatever the number of logins. While its provider fails or hangs, the last keys stay
@@ -191,11 +191,11 @@ final class KeyCache {
     }
     URI discovery = ProviderUrl.parse(ProviderUrl.base(url) + "/.well-known/openid-configuration");
     JsonNode provider = client.getPublic(discovery);
-    if (!provider.path("issuer").asText("").equals(url)) {
+    if (!provider.path("issuer").asString("").equals(url)) {
       throw new IOException(
           "the OpenID provider at " + ProviderUrl.parse(url) + " has another issuer");
     }
-    String keysUrl = provider.path("jwks_uri").asText("");
+    String keysUrl = provider.path("jwks_uri").asString("");
     if (keysUrl.isEmpty()) {
       throw new IOException(discovery + " has no jwks_uri");
     }

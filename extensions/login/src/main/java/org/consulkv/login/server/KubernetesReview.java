@@ -1,11 +1,11 @@
 package org.consulkv.login.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Set;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Logs service accounts of Kubernetes in: its API says whose a token is (`TokenReview`).
 ///
@@ -43,7 +43,7 @@ record KubernetesReview(JsonClient client, String host, String account) {
     if (!status.path("authenticated").asBoolean(false)) {
       throw new LoginException("Kubernetes does not accept the bearer token");
     }
-    String user = status.path("user").path("username").asText("");
+    String user = status.path("user").path("username").asString("");
     int colon = user.indexOf(':', PREFIX.length());
     if (!user.startsWith(PREFIX) || colon < 0) {
       throw new LoginException("the bearer token is not one of a service account");
@@ -57,7 +57,7 @@ record KubernetesReview(JsonClient client, String host, String account) {
             .path("annotations");
     return new Identity.ServiceAccount(
         namespace,
-        annotations.path(SERVICE_NAME).asText(name),
-        status.path("user").path("uid").asText(""));
+        annotations.hasNonNull(SERVICE_NAME) ? annotations.path(SERVICE_NAME).asString("") : name,
+        status.path("user").path("uid").asString(""));
   }
 }

@@ -2,8 +2,6 @@ package org.consulkv.login.server;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +27,8 @@ import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Login and logout. They need no permission but the credentials themselves. The leader runs both
 /// steps of a login in the browser, because it keeps the pending logins.

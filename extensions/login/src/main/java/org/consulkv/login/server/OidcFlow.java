@@ -2,8 +2,6 @@ package org.consulkv.login.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -26,6 +24,8 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.acl.AuthMethod;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The authorization code flow (OpenID Connect Core 1.0, section 3.1) with PKCE (RFC 7636).
 ///
@@ -101,9 +101,9 @@ final class OidcFlow {
     if (!tokens.hasNonNull("id_token")) {
       throw new IOException("the provider returned no ID token");
     }
-    Jwt idToken = Jwt.parse(tokens.path("id_token").asText());
+    Jwt idToken = Jwt.parse(tokens.path("id_token").asString(""));
     verify(config, login, idToken);
-    Jwt merged = withUserInfo(config, idToken, tokens.path("access_token").asText(""));
+    Jwt merged = withUserInfo(config, idToken, tokens.path("access_token").asString(""));
     if (config.verbose()) {
       LOG.atDebug()
           .addKeyValue("auth_method", method.name())
@@ -157,18 +157,19 @@ final class OidcFlow {
     providers.requireSignature(config.idTokens(), idToken);
     idToken.requireValid(config.idTokens(), clock.now());
     JsonNode claims = idToken.claims();
-    if (!claims.hasNonNull("exp") || claims.path("sub").asText("").isEmpty()) {
+    if (!claims.hasNonNull("exp") || claims.path("sub").asString("").isEmpty()) {
       throw new LoginException("the ID token lacks the claim exp or sub");
     }
     if (!Jwt.texts(claims.path("aud")).contains(config.clientId())
-        || !claims.path("azp").asText(config.clientId()).equals(config.clientId())) {
+        || (claims.hasNonNull("azp")
+            && !claims.path("azp").asString("").equals(config.clientId()))) {
       throw new LoginException("the ID token was issued to another client");
     }
-    if (!claims.path("nonce").asText("").equals(login.nonce())) {
+    if (!claims.path("nonce").asString("").equals(login.nonce())) {
       throw new LoginException("the nonce of the ID token belongs to another login");
     }
     if (!config.acrValues().isEmpty()
-        && !config.acrValues().contains(claims.path("acr").asText(""))) {
+        && !config.acrValues().contains(claims.path("acr").asString(""))) {
       throw new LoginException("the claim acr of the ID token is not in OIDCACRValues");
     }
   }
@@ -209,7 +210,7 @@ final class OidcFlow {
     } catch (LoginException e) {
       throw new LoginException("the UserInfo response cannot be verified: " + e.getMessage());
     }
-    if (!jwt.claim("iss").asText("").equals(config.idTokens().issuer())) {
+    if (!jwt.claim("iss").asString("").equals(config.idTokens().issuer())) {
       throw new LoginException("the UserInfo response has another issuer");
     }
     if (!Jwt.texts(jwt.claim("aud")).contains(config.clientId())) {
@@ -232,7 +233,7 @@ final class OidcFlow {
     } catch (LoginException _) {
       throw new LoginException("the UserInfo response is not a well-formed JWT" + advice);
     }
-    if (jwt.header().path("alg").asText("").equals("none")) {
+    if (jwt.header().path("alg").asString("").equals("none")) {
       throw new LoginException("the UserInfo response is a JWT that is not signed" + advice);
     }
     return jwt;
@@ -240,7 +241,7 @@ final class OidcFlow {
 
   /// A URL of the discovery document. Browsers open it, so other schemes are refused.
   private String endpoint(OidcConfig config, String name) throws IOException {
-    String url = providers.metadata(config.idTokens()).path(name).asText("");
+    String url = providers.metadata(config.idTokens()).path(name).asString("");
     if (!OidcConfig.allowsEndpoint(config.idTokens().discoveryUrl(), url)) {
       throw new IOException("the provider's discovery document has no https URL in " + name);
     }

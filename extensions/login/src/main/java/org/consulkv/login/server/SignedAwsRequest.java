@@ -2,7 +2,6 @@ package org.consulkv.login.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import tools.jackson.databind.JsonNode;
 
 /// A `POST` request to AWS that a client has signed, for a server to send. Nothing in it is
 /// trusted.
@@ -32,7 +32,7 @@ record SignedAwsRequest(String url, Map<String, String> headers, String body) {
   static SignedAwsRequest parse(String bearerToken) throws LoginException {
     JsonNode token = json(bearerToken);
     return of(
-        token.path("iam_http_request_method").asText(""),
+        token.path("iam_http_request_method").asString(""),
         decoded(token, "iam_request_url"),
         decoded(token, "iam_request_headers"),
         decoded(token, "iam_request_body"));
@@ -59,7 +59,8 @@ record SignedAwsRequest(String url, Map<String, String> headers, String body) {
     for (Map.Entry<String, JsonNode> header : json(headers).properties()) {
       JsonNode values = header.getValue();
       JsonNode value = values.isArray() && values.size() == 1 ? values.get(0) : values;
-      if (!value.isTextual() || byName.put(Ascii.lower(header.getKey()), value.asText()) != null) {
+      if (!value.isString()
+          || byName.put(Ascii.lower(header.getKey()), value.asString("")) != null) {
         throw new LoginException("each header in the bearer token must have one value");
       }
     }
@@ -78,7 +79,7 @@ record SignedAwsRequest(String url, Map<String, String> headers, String body) {
 
   private static String decoded(JsonNode token, String field) throws LoginException {
     try {
-      return new String(Base64.getDecoder().decode(token.path(field).asText("")), UTF_8);
+      return new String(Base64.getDecoder().decode(token.path(field).asString("")), UTF_8);
     } catch (IllegalArgumentException _) {
       throw new LoginException(field + " in the bearer token is not Base64");
     }

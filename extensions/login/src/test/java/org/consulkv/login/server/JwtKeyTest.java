@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Signs tokens and writes keys with the JDK alone, as a cross-check of Nimbus.
 class JwtKeyTest {
@@ -151,8 +151,8 @@ class JwtKeyTest {
     String token = sign(header(algorithm), algorithm, pair(algorithm));
     ObjectNode valid = jwk(pair(algorithm));
     valid
-        .fieldNames()
-        .forEachRemaining(member -> {
+        .propertyNames()
+        .forEach(member -> {
           for (ObjectNode malformed :
               List.of(
                   valid.deepCopy().<ObjectNode>without(member),
@@ -181,7 +181,7 @@ class JwtKeyTest {
   @Test
   void skipsKeysWithOverlongNumbers() {
     ObjectNode key = jwk(P256);
-    assertThat(keySet(key.put("x", "A".repeat(8_000) + key.path("x").asText()))).isEmpty();
+    assertThat(keySet(key.put("x", "A".repeat(8_000) + key.path("x").asString()))).isEmpty();
   }
 
   private static boolean accepts(String token, List<JwtKey> keys) {

@@ -1,15 +1,15 @@
 package org.consulkv.mesh.configentry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.consulkv.server.format.filter.Selectors;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The fields of configuration entries that `?filter=` can select: all those of their kind.
 public final class ConfigSelectors {
@@ -41,7 +41,7 @@ public final class ConfigSelectors {
     return switch (value) {
       case null -> NODES.missingNode();
       case ConfigValue.Absent _ -> NODES.nullNode();
-      case ConfigValue.Text(String text) -> NODES.textNode(text);
+      case ConfigValue.Text(String text) -> NODES.stringNode(text);
       case ConfigValue.Flag(boolean flag) -> NODES.booleanNode(flag);
       case ConfigValue.Numeric(double number) ->
           Double.isFinite(number) ? NODES.numberNode(number) : NODES.nullNode();

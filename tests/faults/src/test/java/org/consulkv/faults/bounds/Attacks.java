@@ -1,10 +1,5 @@
 package org.consulkv.faults.bounds;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /// Derives the attacks on an operation: its example, with one or two parts replaced by a [Shape].
 /// The parts are the parameters and body fields in the OpenAPI document, and those of the example.
@@ -68,13 +68,13 @@ final class Attacks {
   }
 
   private void addParameter(JsonNode parameter) {
-    String name = parameter.get("name").textValue();
-    if (parameter.get("in").textValue().equals("header")) {
+    String name = parameter.get("name").stringValue();
+    if (parameter.get("in").stringValue().equals("header")) {
       head(name, false, size -> example.request("", header(name, "1".repeat(size))));
       return;
     }
     boolean isCentral = name.equals("filter") || example.path().contains("{" + name + "}");
-    String type = parameter.at("/schema/type").asText();
+    String type = parameter.at("/schema/type").asString();
     for (Shape shape : type.matches("string|array") ? texts(name) : Shape.TEXTS.subList(1, 2)) {
       head(
           name + ": " + shape.name(),
@@ -168,14 +168,14 @@ final class Attacks {
       value
           .properties()
           .forEach(field -> addValue(pointer + "/" + field.getKey(), field.getValue()));
-    } else if (value.isTextual()) {
+    } else if (value.isString()) {
       fields.put(pointer, Shape.quoted(texts(pointer.substring(pointer.lastIndexOf('/') + 1))));
     }
   }
 
   /// @param enclosing the types that the field is in; a recursive type is entered once
   private void addSchema(String pointer, JsonNode schema, Set<String> enclosing) {
-    String reference = schema.path("$ref").asText();
+    String reference = schema.path("$ref").asString();
     if (!reference.isEmpty()) {
       if (enclosing.add(reference)) {
         addSchema(pointer, document.at(reference.substring(1)), enclosing);

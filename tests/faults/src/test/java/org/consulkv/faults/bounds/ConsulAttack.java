@@ -18,7 +18,6 @@ import static org.consulkv.faults.consul.ConsulWire.latin;
 import static org.consulkv.faults.consul.ConsulWire.object;
 import static org.consulkv.faults.consul.ConsulWire.stream;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -27,6 +26,7 @@ import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.node.Credentials;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The endless input of each connection of a flood in Consul's protocol.
 ///

@@ -2,13 +2,13 @@ package org.consulkv.faults.bounds;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
 
 /// A valid request for an operation of the API.
 ///
@@ -26,7 +26,7 @@ record Example(
   private static final AtomicInteger REQUESTS = new AtomicInteger();
 
   String name() {
-    return operation.get("operationId").textValue();
+    return operation.get("operationId").stringValue();
   }
 
   boolean expects(Request.Response response) {

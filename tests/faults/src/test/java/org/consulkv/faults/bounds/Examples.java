@@ -3,7 +3,6 @@ package org.consulkv.faults.bounds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.consulkv.faults.node.Credentials;
+import tools.jackson.databind.JsonNode;
 
 /// Builds at least one [Example] for each operation in the server's OpenAPI document, with the
 /// table `examples.txt`, and creates the objects that they refer to.
@@ -46,7 +46,7 @@ final class Examples {
     List<Example> examples = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
       for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
-        String id = method.getValue().get("operationId").textValue();
+        String id = method.getValue().get("operationId").stringValue();
         List<Line> own =
             table.lines.stream().filter(it -> id.matches(it.words.getFirst())).toList();
         for (Line line : own.isEmpty() ? List.of(new Line(List.of(id), "")) : own) {
@@ -83,8 +83,8 @@ final class Examples {
   private Example example(String method, String path, JsonNode operation, Line line) {
     Map<String, String> values = new LinkedHashMap<>();
     for (JsonNode parameter : operation.get("parameters")) {
-      String name = parameter.get("name").textValue();
-      if (parameter.get("in").textValue().equals("path")) {
+      String name = parameter.get("name").stringValue();
+      if (parameter.get("in").stringValue().equals("path")) {
         values.put(name, USUAL_VALUES.getOrDefault(name, ""));
       } else if (name.equals("wait")) {
         values.put(name, "1ms");
@@ -116,7 +116,7 @@ final class Examples {
         new Request(method, path, Example.numbered(line.body))
             .send(server.httpPort(), Credentials.TOKEN);
     assertThat(response.status()).as(name + ": " + response.text()).isEqualTo(200);
-    return LoadedServer.parse(response.text()).get(line.words.get(2)).textValue();
+    return LoadedServer.parse(response.text()).get(line.words.get(2)).stringValue();
   }
 
   private static List<Line> read() {

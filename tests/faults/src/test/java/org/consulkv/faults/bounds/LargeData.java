@@ -202,7 +202,7 @@ final class LargeData {
                   "/v1/operator/token-limit/"
                       + LoadedServer.parse(put("/v1/acl/token", "{}"))
                           .get("AccessorID")
-                          .textValue(),
+                          .stringValue(),
                   "{'Rate':1}"));
     }
     replace("/v1/acl/token", "AccessorID", "'Local':false");
@@ -241,7 +241,7 @@ final class LargeData {
     created.clear();
     for (int i = 0; i < 14; i++) {
       String body = "{" + fields.formatted(i) + ",'Description':'" + text(i, 400_000) + "'}";
-      created.add(LoadedServer.parse(put(path, body)).get(idField).textValue());
+      created.add(LoadedServer.parse(put(path, body)).get(idField).stringValue());
     }
   }
 
@@ -339,6 +339,6 @@ final class LargeData {
   }
 
   private static String idOf(String response) {
-    return LoadedServer.parse(response).get("ID").textValue();
+    return LoadedServer.parse(response).get("ID").stringValue();
   }
 }

@@ -2,10 +2,6 @@ package org.consulkv.faults.bounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +14,10 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.DirectoryTree;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.StringNode;
 
 /// A secured server with a heap of 256 MB, 100,000 keys below `load/` and 10,000 services on the
 /// nodes `load-0` to `load-99`, half of them named `web`. A [Bystander] uses it all the time.
@@ -131,7 +131,7 @@ final class LoadedServer implements AutoCloseable {
   static JsonNode parse(String json) {
     try {
       return new ObjectMapper().readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new AssertionError("malformed JSON: " + json, e);
     }
   }
@@ -139,10 +139,10 @@ final class LoadedServer implements AutoCloseable {
   /// Creates a token with these rules and returns its secret.
   String token(String rules) {
     String name = "token-" + policies++;
-    put("/v1/acl/policy", "{\"Name\":\"%s\",\"Rules\":%s}".formatted(name, new TextNode(rules)));
+    put("/v1/acl/policy", "{\"Name\":\"%s\",\"Rules\":%s}".formatted(name, new StringNode(rules)));
     return put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"%s\"}]}".formatted(name))
         .get("SecretID")
-        .textValue();
+        .stringValue();
   }
 
   /// Whether the process runs and accepts connections.

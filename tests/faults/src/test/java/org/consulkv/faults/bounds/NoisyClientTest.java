@@ -108,8 +108,9 @@ class NoisyClientTest {
         System.out.println(
             "modest, server: " + modestAtServer + "\nmodest, agent: " + modestAtAgent);
         assertThat(server.node().log() + agent.log()).doesNotContain("OutOfMemoryError");
-        assertThat(server.get("/v1/kv/modest/first").findPath("Session").asText()).isEqualTo(first);
-        assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
+        assertThat(server.get("/v1/kv/modest/first").findPath("Session").asString())
+            .isEqualTo(first);
+        assertThat(server.get("/v1/kv/modest/second").findPath("Session").asString())
             .isEqualTo(second);
         List.of(modestAtServer, modestAtAgent).forEach(NoisyClientTest::assertServed);
         assertThat(lists.median()).as("%s", lists).isLessThan(LIST_CLIENTS);
@@ -304,7 +305,7 @@ class NoisyClientTest {
   /// Returns an empty ID if the request is refused.
   private static String createSession(Traffic traffic, String body) {
     String created = traffic.send("session", "PUT", "session/create", body);
-    return created.isEmpty() ? "" : LoadedServer.parse(created).get("ID").asText();
+    return created.isEmpty() ? "" : LoadedServer.parse(created).get("ID").asString();
   }
 
   private static String operation(String verb, String key, String session) {

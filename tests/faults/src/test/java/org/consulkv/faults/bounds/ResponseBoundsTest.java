@@ -3,7 +3,6 @@ package org.consulkv.faults.bounds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
 
 /// Stalls callers of every operation that can return a large result, while its data changes, and
 /// measures the heap that a server and a client agent retain. Both have ACLs and 128 MB.
@@ -174,8 +174,8 @@ class ResponseBoundsTest {
     JsonNode content = operation.at("/responses/200/content");
     JsonNode schema = content.at("/application~1json/schema");
     return content.isEmpty()
-        || schema.path("type").asText().equals("boolean")
-        || schema.path("$ref").asText().endsWith("/Created");
+        || schema.path("type").asString().equals("boolean")
+        || schema.path("$ref").asString().endsWith("/Created");
   }
 
   private static boolean isDeclaredBounded(String id) {
@@ -229,7 +229,7 @@ class ResponseBoundsTest {
     String hash =
         LoadedServer.parse(client.node.client().get(target).reply().body())
             .get("ContentHash")
-            .textValue();
+            .stringValue();
     client.beforeBytes = client.heap.bytes();
 
     try (var waiters = new StalledClients(deployment.tokens.getFirst())) {
@@ -339,13 +339,13 @@ class ResponseBoundsTest {
             server
                 .put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"global-management\"}]}")
                 .get("SecretID")
-                .textValue());
+                .stringValue());
       }
       JsonNode document = server.get("/v1/agent/openapi.json");
       document
           .get("paths")
           .forEach(
-              path -> path.forEach(it -> operations.put(it.get("operationId").textValue(), it)));
+              path -> path.forEach(it -> operations.put(it.get("operationId").stringValue(), it)));
       List<Example> examples = Examples.of(server, document);
       data.write();
       data.write();
@@ -469,7 +469,7 @@ class ResponseBoundsTest {
       List<String> parameters =
           Objects.requireNonNull(operations.get(large.operation))
               .get("parameters")
-              .findValuesAsText("name");
+              .findValuesAsString("name");
       List<Request> variants = new ArrayList<>();
       if (!plain.target().endsWith("?changes")) {
         variants.add(plain);

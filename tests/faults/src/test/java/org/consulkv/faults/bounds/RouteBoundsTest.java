@@ -2,7 +2,6 @@ package org.consulkv.faults.bounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
 
 /// Sends the largest, deepest and most repetitive input to every operation of the HTTP API, without
 /// a token and with the weakest one that is sufficient.
@@ -231,7 +231,7 @@ class RouteBoundsTest {
   }
 
   private String selector(Example example, String token) {
-    if (!example.operation().get("parameters").findValuesAsText("name").contains("filter")) {
+    if (!example.operation().get("parameters").findValuesAsString("name").contains("filter")) {
       return "";
     }
     return SELECTORS.stream()

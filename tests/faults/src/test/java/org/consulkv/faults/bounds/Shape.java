@@ -1,10 +1,10 @@
 package org.consulkv.faults.bounds;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.IntFunction;
+import tools.jackson.databind.node.StringNode;
 
 /// Builds a text or a JSON value of any size.
 ///
@@ -121,7 +121,7 @@ record Shape(String name, IntFunction<String> ofSize) {
   static List<Shape> quoted(List<Shape> texts) {
     List<Shape> quoted = new ArrayList<>();
     for (Shape text : texts) {
-      quoted.add(new Shape(text.name, size -> new TextNode(text.ofSize.apply(size)).toString()));
+      quoted.add(new Shape(text.name, size -> new StringNode(text.ofSize.apply(size)).toString()));
     }
     return quoted;
   }

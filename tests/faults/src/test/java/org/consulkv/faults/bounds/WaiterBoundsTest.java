@@ -2,8 +2,6 @@ package org.consulkv.faults.bounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Combines slow readers, many waiters and a changing state, on a server and a client agent with
 /// 256 MB each. The versions of the data add up to more than that, and so do the responses to one
@@ -114,7 +114,7 @@ class WaiterBoundsTest {
         server
             .put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"global-management\"}]}")
             .get("SecretID")
-            .textValue();
+            .stringValue();
     routes =
         Examples.of(server, server.get("/v1/agent/openapi.json")).stream()
             .filter(example -> accepts(example, "wait"))
@@ -131,7 +131,7 @@ class WaiterBoundsTest {
 
   private static boolean accepts(Example example, String parameter) {
     return example.method().equals("GET")
-        && example.operation().get("parameters").findValuesAsText("name").contains(parameter);
+        && example.operation().get("parameters").findValuesAsString("name").contains(parameter);
   }
 
   private boolean hasLongResponse(Example example) {

@@ -1,9 +1,5 @@
 package org.consulkv.faults.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +9,8 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Compares the state of servers by the checksums that they keep of it.
 public final class Replicas {
@@ -62,17 +60,13 @@ public final class Replicas {
             instanceof Answer.Reply reply
         && reply.status() == 200) {
       for (JsonNode one : read(reply.body())) {
-        checksums.put(one.path("Index").asLong(), one.path("Checksum").asText());
+        checksums.put(one.path("Index").asLong(), one.path("Checksum").asString());
       }
     }
     return checksums;
   }
 
   private static JsonNode read(String json) {
-    try {
-      return JSON.readTree(json);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(json);
   }
 }

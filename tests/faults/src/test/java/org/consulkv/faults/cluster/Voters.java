@@ -1,9 +1,5 @@
 package org.consulkv.faults.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +10,8 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The voters of the Raft group, as a server reports them.
 public final class Voters {
@@ -49,7 +47,7 @@ public final class Voters {
         && reply.status() == 200) {
       for (JsonNode server : read(reply.body()).path("Servers")) {
         if (server.path("Voter").asBoolean()) {
-          voters.put(server.path("Node").asText(), server.path("ID").asText());
+          voters.put(server.path("Node").asString(), server.path("ID").asString());
         }
       }
     }
@@ -57,10 +55,6 @@ public final class Voters {
   }
 
   private static JsonNode read(String json) {
-    try {
-      return JSON.readTree(json);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(json);
   }
 }

@@ -1,6 +1,5 @@
 package org.consulkv.faults.consul;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +14,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgScanner;
 import org.consulkv.faults.node.Credentials;
+import tools.jackson.databind.JsonNode;
 
 /// A connection to the server port in Consul's protocol.
 ///
@@ -69,7 +69,7 @@ public final class ConsulConnection implements AutoCloseable {
   public Reply call(String method, JsonNode body) throws IOException {
     send(ConsulWire.call(method, body));
     JsonNode values = ConsulWire.decode(read(2));
-    return new Reply(values.path(0).path("Error").asText(), values.path(1));
+    return new Reply(values.path(0).path("Error").asString(), values.path(1));
   }
 
   /// Reads this number of MessagePack values, and may discard what follows them.

@@ -2,13 +2,6 @@ package org.consulkv.faults.consul;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -18,6 +11,12 @@ import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 
 /// Encodes calls and yamux frames. MessagePack values are JSON trees whose texts have one character
 /// for each byte. A [Bytes] in a tree is MessagePack already.
@@ -48,11 +47,7 @@ public final class ConsulWire {
 
   /// Parses an object in JSON with single quotes.
   public static ObjectNode object(String json) {
-    try {
-      return (ObjectNode) JSON.readTree(json.replace('\'', '"'));
-    } catch (JsonProcessingException e) {
-      throw new AssertionError("malformed JSON: " + json, e);
-    }
+    return (ObjectNode) JSON.readTree(json.replace('\'', '"'));
   }
 
   public static Bytes header(String method) {
@@ -108,12 +103,12 @@ public final class ConsulWire {
     } else if (value.isArray()) {
       out.array(value.size());
       value.forEach(element -> write(element, out));
-    } else if (value.isTextual()) {
-      out.raw(latin(value.textValue()));
+    } else if (value.isString()) {
+      out.raw(latin(value.stringValue()));
     } else if (value.isIntegralNumber()) {
-      out.integer(value.longValue());
+      out.integer(value.numberValue().longValue());
     } else if (value.isNumber()) {
-      out.real(value.doubleValue());
+      out.real(value.numberValue().doubleValue());
     } else if (value.isBoolean()) {
       out.bool(value.booleanValue());
     } else {
@@ -143,7 +138,7 @@ public final class ConsulWire {
         yield object;
       }
       case List<?> list -> NODES.arrayNode().addAll(list.stream().map(ConsulWire::tree).toList());
-      case Bytes text -> NODES.textNode(new String(text.shared(), ISO_8859_1));
+      case Bytes text -> NODES.stringNode(new String(text.shared(), ISO_8859_1));
       case Long number -> NODES.numberNode(number);
       case Double number -> NODES.numberNode(number);
       case Boolean flag -> NODES.booleanNode(flag);

@@ -1,7 +1,5 @@
 package org.consulkv.faults.consul;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +7,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A request that was recorded between real agents of Consul.
 ///
@@ -33,7 +33,7 @@ public record RecordedCall(String method, JsonNode body) {
 
   private static RecordedCall parse(String method, Bytes encoded) {
     JsonNode body = ConsulWire.decode(encoded).path(0);
-    if (body.isTextual() && method.startsWith("ConfigEntry.")) {
+    if (body.isString() && method.startsWith("ConfigEntry.")) {
       body = unwrapped(body);
       unwrap(body.path(ConsulWire.WRAPPED).path(1), "Entry");
     }
@@ -50,14 +50,14 @@ public record RecordedCall(String method, JsonNode body) {
   }
 
   private static void unwrap(JsonNode parent, String field) {
-    if (parent instanceof ObjectNode object && object.path(field).isTextual()) {
+    if (parent instanceof ObjectNode object && object.path(field).isString()) {
       object.set(field, unwrapped(object.path(field)));
     }
   }
 
   private static JsonNode unwrapped(JsonNode text) {
     return ConsulWire.object("{}")
-        .set(ConsulWire.WRAPPED, ConsulWire.decode(ConsulWire.latin(text.textValue())));
+        .set(ConsulWire.WRAPPED, ConsulWire.decode(ConsulWire.latin(text.stringValue())));
   }
 
   /// A copy of the body with another token.

@@ -2,7 +2,6 @@ package org.consulkv.faults.discovery;
 
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.consulkv.testkit.discovery.ActivityReplay.Check;
 import org.consulkv.testkit.discovery.ActivityReplay.Listing;
 import org.consulkv.testkit.discovery.ActivityReplay.Row;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.databind.JsonNode;
 
 /// Collects the activity log of one datacenter and what its observers saw, for [ActivityReplay]. It
 /// keeps the rows, because a long run has more than the log holds.
@@ -47,8 +47,8 @@ final class ActivityChecker {
             .valueStream()
             .map(it ->
                 subject == Subject.KEYS
-                    ? it.path("Key").asText()
-                    : it.at("/Node/Node").asText() + "/" + it.at("/Service/ID").asText())
+                    ? it.path("Key").asString()
+                    : it.at("/Node/Node").asString() + "/" + it.at("/Service/ID").asString())
             .collect(Collectors.toSet());
     return new Listing(subject == Subject.KEYS, index, owners);
   }
@@ -85,7 +85,7 @@ final class ActivityChecker {
   }
 
   private static Row row(JsonNode json) {
-    return Row.of(field -> json.path(field).asText());
+    return Row.of(field -> json.path(field).asString());
   }
 
   private void readNewRows() {
@@ -145,9 +145,9 @@ final class ActivityChecker {
         .valueStream()
         .map(it ->
             new Check(
-                it.path("Node").asText() + "/" + it.path("ServiceID").asText(),
-                it.path("CheckID").asText(),
-                it.path("Status").asText()))
+                it.path("Node").asString() + "/" + it.path("ServiceID").asString(),
+                it.path("CheckID").asString(),
+                it.path("Status").asString()))
         .toList();
   }
 

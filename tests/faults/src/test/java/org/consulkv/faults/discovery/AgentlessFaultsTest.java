@@ -3,7 +3,6 @@ package org.consulkv.faults.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Faults of servers never make a living agentless instance critical, not even for a moment, and
 /// release no lock of the virtual node. The discovery checker would tolerate a short failure.
@@ -78,7 +78,7 @@ class AgentlessFaultsTest {
     balancer = new Balancer(cluster.nodes(), 1);
     Retry.createPolicy(cluster::leader, "app", RULES);
     String created = put(Credentials.TOKEN, "/v1/acl/token", "{\"Policies\":[{\"Name\":\"app\"}]}");
-    token = KvJson.tree(created).path("SecretID").asText();
+    token = KvJson.tree(created).path("SecretID").asString();
   }
 
   @AfterEach
@@ -204,7 +204,9 @@ class AgentlessFaultsTest {
 
   private void transferLeadership(Node to) {
     String id =
-        KvJson.tree(to.client().get("/v1/agent/self").reply().body()).at("/Config/NodeID").asText();
+        KvJson.tree(to.client().get("/v1/agent/self").reply().body())
+            .at("/Config/NodeID")
+            .asString();
     Await.until(
         TimeLimits.HANG,
         () -> {
@@ -278,8 +280,9 @@ class AgentlessFaultsTest {
 
   /// Acquires a key with a new session, and returns the session's ID.
   private String lock(String key, String definition) {
-    String session = KvJson.tree(put(token, "/v1/session/create", definition)).path("ID").asText();
-    assertThat(get("/v1/session/info/" + session).findValuesAsText("Node"))
+    String session =
+        KvJson.tree(put(token, "/v1/session/create", definition)).path("ID").asString();
+    assertThat(get("/v1/session/info/" + session).findValuesAsString("Node"))
         .containsExactly(Deployment.VIRTUAL_NODE);
     assertThat(put(token, "/v1/kv/" + key + "?acquire=" + session, "")).contains("true");
     locks.put(key, session);
@@ -299,7 +302,7 @@ class AgentlessFaultsTest {
           .isEqualTo(before);
     });
     locks.forEach((key, session) ->
-        assertThat(get("/v1/kv/" + key).findValuesAsText("Session"))
+        assertThat(get("/v1/kv/" + key).findValuesAsString("Session"))
             .as("the holder of %s after %s", key, fault)
             .containsExactly(session));
   }
@@ -307,7 +310,7 @@ class AgentlessFaultsTest {
   /// Counts the present status, and those in the history of the check.
   private static int timesCritical(JsonNode health) {
     assertThat(health.findValues("Changes")).as("the history in %s", health).isNotEmpty();
-    return (int) health.findValuesAsText("Status").stream().filter("critical"::equals).count();
+    return (int) health.findValuesAsString("Status").stream().filter("critical"::equals).count();
   }
 
   private void awaitStatus(List<Checked> all, String status) {
@@ -316,7 +319,7 @@ class AgentlessFaultsTest {
           TimeLimits.HANG,
           () -> {
             LockSupport.parkNanos(Deployment.RETRY_DELAY.toNanos());
-            return get(checked.health()).findPath("Status").asText().equals(status);
+            return get(checked.health()).findPath("Status").asString().equals(status);
           },
           () ->
               checked.health() + " is " + status + ": " + get(checked.health()) + cluster.tails());

@@ -310,7 +310,7 @@ final class Deployment implements AutoCloseable {
     var token =
         KvJson.tree(
             succeed("create a token", () -> leader().client().put("/v1/acl/token", request)));
-    return new Token(token.path("AccessorID").asText(), token.path("SecretID").asText());
+    return new Token(token.path("AccessorID").asString(), token.path("SecretID").asString());
   }
 
   void deleteToken(Token token) {

@@ -3,7 +3,6 @@ package org.consulkv.faults.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.node.Retry.succeed;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
 
 /// A rolling graceful restart of the client agents, under the [DiscoveryChecker] and with locks.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -42,7 +42,7 @@ class GracefulRestartTest {
                     succeed(
                         "create a session", () -> client.client().put("/v1/session/create", "")))
                 .path("ID")
-                .asText();
+                .asString();
         succeed("lock", () -> client.client().put(key + "?acquire=" + session, ""));
 
         checker.restartGracefully(client, () -> awaitFailureInGossip(server, client));
@@ -57,7 +57,7 @@ class GracefulRestartTest {
         () ->
             KvJson.tree(succeed("list the members", () -> server.client().get("/v1/agent/members")))
                 .valueStream()
-                .filter(it -> it.path("Name").asText().equals(Deployment.name(client)))
+                .filter(it -> it.path("Name").asString().equals(Deployment.name(client)))
                 .findAny()
                 .orElseThrow();
     Await.until(

@@ -2,7 +2,6 @@ package org.consulkv.faults.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -39,6 +38,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /// Asks one agent for the passing instances of one subject in one way, as an application does. It
 /// reports at once if an answer lists an instance twice, or if a watch goes back in time.
@@ -157,7 +157,8 @@ final class Observer {
 
   private static int port(JsonNode row) {
     return row.has("Value")
-        ? Integer.parseInt(new String(Base64.getDecoder().decode(row.get("Value").asText()), UTF_8))
+        ? Integer.parseInt(
+            new String(Base64.getDecoder().decode(row.get("Value").asString()), UTF_8))
         : row.path("Service").path("Port").asInt();
   }
 
@@ -209,7 +210,7 @@ final class Observer {
                 checks
                     .path("service:alias-" + instance.id())
                     .path("Status")
-                    .asText()
+                    .asString()
                     .equals("passing"))
             .map(Instance::port)
             .toList(),
@@ -349,11 +350,11 @@ final class Observer {
   }
 
   private void apply(JsonNode event) {
-    String type = event.path("Type").asText();
+    String type = event.path("Type").asString();
     String row =
         event.has("Key")
-            ? event.get("Key").asText()
-            : event.path("Node").asText() + "/" + event.path("ServiceID").asText();
+            ? event.get("Key").asString()
+            : event.path("Node").asString() + "/" + event.path("ServiceID").asString();
     long at = event.path("Index").asLong();
     switch (type) {
       case "result" -> advance(at, listing(ports(event.path("Result")), "index " + at));
@@ -365,7 +366,7 @@ final class Observer {
     if (type.equals("sync") || event.path("Last").asBoolean()) {
       advance(at, listing(List.copyOf(streamed.values()), "index " + at));
     }
-    lastEventId = event.path("ID").asText(lastEventId);
+    lastEventId = event.path("ID").asString(lastEventId);
   }
 
   @Override

@@ -2,8 +2,6 @@ package org.consulkv.faults.fuzz;
 
 import static org.consulkv.faults.consul.ConsulWire.latin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,6 +10,8 @@ import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.consul.RecordedCall;
 import org.consulkv.testkit.seed.Gen;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Generates the input of Consul's client agents, with changes.
 final class ConsulInput {
@@ -55,7 +55,7 @@ final class ConsulInput {
   /// Adds an action for each field with a text, which replaces it.
   private static void collect(JsonNode value, String text, List<Runnable> changes) {
     for (var field : value.properties()) {
-      if (field.getValue().isTextual()) {
+      if (field.getValue().isString()) {
         changes.add(() -> ((ObjectNode) value).put(field.getKey(), text));
       }
     }

@@ -1,7 +1,5 @@
 package org.consulkv.faults.fuzz;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The requests and DNS queries of the recorded scenarios in `tests/conformance/`. They cover every
 /// route, with bodies of every form.
@@ -59,7 +59,8 @@ record Corpus(List<Request> requests, List<Question> questions) {
           request(step.path("http")).ifPresent(requests::add);
           if (step.has("dns")) {
             JsonNode dns = step.path("dns");
-            questions.add(new Question(dns.path("name").asText(), dns.path("type").asText("A")));
+            questions.add(
+                new Question(dns.path("name").asString(), dns.path("type").asString("A")));
           }
         }
       }
@@ -76,19 +77,19 @@ record Corpus(List<Request> requests, List<Question> questions) {
     List<String> headers = new ArrayList<>();
     http.path("headers")
         .properties()
-        .forEach(header -> headers.add(header.getKey() + ": " + header.getValue().asText()));
-    String target = http.path("path").asText();
+        .forEach(header -> headers.add(header.getKey() + ": " + header.getValue().asString()));
+    String target = http.path("path").asString();
     String body = body(http);
     return EXCLUDED.matcher(target + body).find()
         ? Optional.empty()
-        : Optional.of(new Request(http.path("method").asText(), target, headers, body));
+        : Optional.of(new Request(http.path("method").asString(), target, headers, body));
   }
 
   private static String body(JsonNode http) {
     if (http.has("body_base64")) {
-      byte[] decoded = Base64.getDecoder().decode(http.path("body_base64").asText());
+      byte[] decoded = Base64.getDecoder().decode(http.path("body_base64").asString());
       return Bytes.owning(decoded).toUtf8();
     }
-    return http.has("json") ? http.path("json").toString() : http.path("body").asText("");
+    return http.has("json") ? http.path("json").toString() : http.path("body").asString("");
   }
 }

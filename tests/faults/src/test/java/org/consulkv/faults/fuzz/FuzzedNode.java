@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +19,8 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
 import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /// A server that receives malformed input, with the checks that must hold afterwards.
 ///
@@ -29,7 +29,7 @@ final class FuzzedNode implements AutoCloseable {
   /// Names of classes, which must not appear in responses or in the log.
   private static final Pattern INTERNALS =
       Pattern.compile(
-          "\\b(java|javax|jdk|sun|io\\.netty|org\\.consulkv|org\\.apache|com\\.google|com\\.fasterxml)\\.[a-z]+\\.\\w|[a-z](Exception|(?<!StaleIf)Error)\\b|\\tat"
+          "\\b(java|javax|jdk|sun|io\\.netty|org\\.consulkv|org\\.apache|com\\.google|tools\\.jackson)\\.[a-z]+\\.\\w|[a-z](Exception|(?<!StaleIf)Error)\\b|\\tat"
               + " \\w");
 
   /// An error that reports a malformed message of a client. Consul logs these as errors, too.
@@ -153,9 +153,9 @@ final class FuzzedNode implements AutoCloseable {
     try {
       new ObjectMapper()
           .readTree(client.get(list).reply().body())
-          .fieldNames()
-          .forEachRemaining(id -> client.put(deregister + Client.escape(id), "").reply());
-    } catch (JsonProcessingException e) {
+          .propertyNames()
+          .forEach(id -> client.put(deregister + Client.escape(id), "").reply());
+    } catch (JacksonException e) {
       throw new AssertionError("no JSON from " + list, e);
     }
   }

@@ -1,13 +1,13 @@
 package org.consulkv.faults.fuzz;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.fuzz.Corpus.Request;
 import org.consulkv.testkit.seed.Gen;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Input for one HTTP connection: some mutated requests, and a last one after which the server
 /// closes the connection.
@@ -144,7 +144,7 @@ record HttpInput(Bytes bytes, boolean delimited) {
       JsonNode changed = Mutation.json(gen, JSON.readTree(body));
       Bytes text = Bytes.owning(JSON.writeValueAsBytes(changed));
       return gen.onceIn(6) ? Mutation.bytes(gen, text) : text;
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       return Mutation.bytes(gen, Bytes.utf8(body)); // recorded as malformed JSON
     }
   }

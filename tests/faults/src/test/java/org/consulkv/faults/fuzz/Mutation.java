@@ -1,14 +1,14 @@
 package org.consulkv.faults.fuzz;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.testkit.seed.Gen;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Changes valid messages slightly, so that they pass the first checks.
 final class Mutation {
@@ -75,7 +75,7 @@ final class Mutation {
     JsonNode copy = value.deepCopy();
     if (copy instanceof ObjectNode object) {
       List<String> names = new ArrayList<>();
-      object.fieldNames().forEachRemaining(names::add);
+      object.propertyNames().forEach(names::add);
       String name = gen.oneOf(names);
       JsonNode changed = json(gen, object.get(name));
       switch (gen.below(8)) {
@@ -103,14 +103,15 @@ final class Mutation {
       case 1 -> make.booleanNode(gen.onceIn(2));
       case 2 -> make.numberNode(gen.oneOf(-1L, 0L, 1L, 255L, Long.MIN_VALUE, Long.MAX_VALUE));
       case 3 -> make.numberNode(new BigDecimal(gen.oneOf("1e400", "1.5", "18446744073709551616")));
-      case 4 -> make.textNode(gen.oneOf("", "\0", "é\ud83d", "a/b", "-1s", "99999999h", "=", " "));
-      case 5 -> make.textNode(gen.oneOf("x", "é", "\\", "\"").repeat(10 * gen.size()));
+      case 4 ->
+          make.stringNode(gen.oneOf("", "\0", "é\ud83d", "a/b", "-1s", "99999999h", "=", " "));
+      case 5 -> make.stringNode(gen.oneOf("x", "é", "\\", "\"").repeat(10 * gen.size()));
       case 6 -> make.objectNode();
       case 7 -> make.arrayNode();
       case 8 -> make.arrayNode().add(value).add(value);
       case 9 -> make.objectNode().set(gen.text("aAx. ", 3), value);
       case 10 -> gen.onceIn(10) ? nested(value) : make.arrayNode().add(value);
-      default -> make.textNode(value.asText() + gen.text("a\0é/%. ", 3));
+      default -> make.stringNode(value.asString("") + gen.text("a\0é/%. ", 3));
     };
   }
 

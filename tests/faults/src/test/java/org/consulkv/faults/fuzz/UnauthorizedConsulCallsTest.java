@@ -9,7 +9,6 @@ import static org.consulkv.faults.consul.ConsulWire.TLS;
 import static org.consulkv.faults.consul.ConsulWire.latin;
 import static org.consulkv.faults.consul.ConsulWire.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Calls a secured server in Consul's protocol without sufficient permissions. The server's own
 /// default token may do everything, and must never apply.
@@ -176,7 +176,7 @@ class UnauthorizedConsulCallsTest {
       for (int operation = 0; operation < 2; operation++) {
         try (var agent = ConsulConnection.ofAgent(port, SNAPSHOT)) {
           agent.send(ConsulWire.encode(object("{}").put("Op", operation).put("Token", token)));
-          assertThat(ConsulWire.decode(agent.read(1)).path(0).path("Error").asText())
+          assertThat(ConsulWire.decode(agent.read(1)).path(0).path("Error").asString())
               .startsWith("Permission denied");
         }
       }

@@ -2,16 +2,16 @@ package org.consulkv.faults.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.faults.kv.Kv.FencedWrite;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads and writes the JSON of the key-value and transaction endpoints.
 public final class KvJson {
@@ -93,13 +93,13 @@ public final class KvJson {
 
   /// @return a field of an object
   static String field(String json, String name) {
-    return tree(json).path(name).asText();
+    return tree(json).path(name).asString();
   }
 
   /// @return a field of each object in an array
   static List<String> fields(String json, String name) {
     var values = new ArrayList<String>();
-    tree(json).forEach(node -> values.add(node.path(name).asText()));
+    tree(json).forEach(node -> values.add(node.path(name).asString()));
     return values;
   }
 
@@ -108,9 +108,9 @@ public final class KvJson {
   }
 
   public static Entry entry(JsonNode node) {
-    String value = new String(Base64.getDecoder().decode(node.path("Value").asText("")), UTF_8);
+    String value = new String(Base64.getDecoder().decode(node.path("Value").asString("")), UTF_8);
     return new Entry(
-        node.path("Key").asText(),
+        node.path("Key").asString(),
         value,
         node.path("CreateIndex").asLong(),
         node.path("ModifyIndex").asLong());
@@ -119,7 +119,7 @@ public final class KvJson {
   public static JsonNode tree(String json) {
     try {
       return MAPPER.readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new AssertionError("not JSON: " + json, e);
     }
   }

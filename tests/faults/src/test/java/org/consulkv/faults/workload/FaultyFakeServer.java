@@ -2,13 +2,9 @@ package org.consulkv.faults.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -20,6 +16,9 @@ import org.consulkv.faults.kv.Entry;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Endpoint;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /// A key-value server that is correct except for one fault, which occurs now and then. It proves
 /// that the load detects this fault.
@@ -171,8 +170,8 @@ final class FaultyFakeServer implements Endpoint, AutoCloseable {
   private Response transaction(String body) {
     List<JsonNode> sets = new ArrayList<>();
     for (JsonNode kv : tree(body).findValues("KV")) {
-      Entry present = entries.get(kv.path("Key").asText());
-      if (kv.path("Verb").asText().equals("set")) {
+      Entry present = entries.get(kv.path("Key").asString());
+      if (kv.path("Verb").asString().equals("set")) {
         sets.add(kv);
       } else if (kv.path("Index").asLong() != (present == null ? 0 : present.modifyIndex())
           && fault != Fault.IGNORES_THE_CONDITIONS_OF_TRANSACTIONS) {
@@ -184,8 +183,8 @@ final class FaultyFakeServer implements Endpoint, AutoCloseable {
     boolean half = occurs(Fault.APPLIES_HALF_A_TRANSACTION);
     for (JsonNode kv : sets) {
       store(
-          kv.path("Key").asText(),
-          new String(Base64.getDecoder().decode(kv.path("Value").asText()), UTF_8));
+          kv.path("Key").asString(),
+          new String(Base64.getDecoder().decode(kv.path("Value").asString()), UTF_8));
       if (half) {
         break;
       }
@@ -207,10 +206,6 @@ final class FaultyFakeServer implements Endpoint, AutoCloseable {
   }
 
   private static JsonNode tree(String body) {
-    try {
-      return JSON.readTree(body);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(body);
   }
 }

@@ -2,7 +2,6 @@ package org.consulkv.faults.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,6 +17,7 @@ import org.consulkv.faults.kv.Entry;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.node.Endpoint;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Mirrors a prefix from its stream of changes. It resumes on a random node after a failure, and
 /// now and then without one. Each change must follow the last, and name the version of its key that
@@ -95,7 +95,7 @@ final class StreamWatcher implements Runnable {
     if (event.has("Position")) {
       checkChange(event, mirror.get(entry.key()));
     }
-    switch (event.path("Type").asText()) {
+    switch (event.path("Type").asString()) {
       case "reset" -> {
         mirror.clear();
         nextPosition = 0;
@@ -106,13 +106,13 @@ final class StreamWatcher implements Runnable {
       }
       case "delete" -> mirror.remove(entry.key());
       case "sync", "heartbeat" -> {
-        long index = Long.parseLong(event.path("ID").asText().split("-", 2)[0]);
+        long index = Long.parseLong(event.path("ID").asString().split("-", 2)[0]);
         require(index >= completeIndex && nextPosition == 0, event);
         completeIndex = index;
       }
       default -> require(event.path("Status").asInt() >= 500, event);
     }
-    lastId = event.path("ID").asText(lastId);
+    lastId = event.path("ID").asString(lastId);
   }
 
   private void checkChange(JsonNode event, @Nullable Entry before) {

@@ -2,12 +2,11 @@ package org.consulkv.simulator.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.ErrorHeaders;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The response to a [Request], or the reason why there is none.
 ///
@@ -66,8 +65,8 @@ public record Reply(int status, String headerLines, Bytes body) {
   public static JsonNode json(String text) {
     try {
       return JSON.readTree(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException("no JSON: " + excerpt(Bytes.utf8(text)), e);
+    } catch (JacksonException e) {
+      throw new IllegalStateException("no JSON: " + excerpt(Bytes.utf8(text)), e);
     }
   }
 

@@ -53,7 +53,7 @@ public final class Counters implements Workload {
                 Request.put("/v1/session/create", "{\"Node\": \"counters\", \"NodeChecks\": []}"))
             .json()
             .path("ID")
-            .asText();
+            .asString();
     callers.repeat("counter", operator.random().between(1, 4), this::increment);
   }
 
@@ -75,7 +75,9 @@ public final class Counters implements Workload {
     Map<String, KeyValue> counters = new HashMap<>();
     Reply listed = operator.retry(Request.get("/v1/kv/counter/?recurse"));
     if (listed.status() != 404) {
-      listed.json().forEach(entry -> counters.put(entry.path("Key").asText(), KeyValue.of(entry)));
+      listed
+          .json()
+          .forEach(entry -> counters.put(entry.path("Key").asString(), KeyValue.of(entry)));
     }
     increments.forEach(
         it -> judge(it, counters.getOrDefault(it.key(), KeyValue.ABSENT), operator.cluster()));

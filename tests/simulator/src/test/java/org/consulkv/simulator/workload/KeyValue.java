@@ -2,10 +2,10 @@ package org.consulkv.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Base64;
 import java.util.Optional;
 import org.consulkv.simulator.http.Reply;
+import tools.jackson.databind.JsonNode;
 
 /// A key, as a read has returned it.
 ///
@@ -24,9 +24,9 @@ public record KeyValue(String value, long modifyIndex, long lockIndex, String se
 
   public static KeyValue of(JsonNode entry) {
     return new KeyValue(
-        new String(Base64.getDecoder().decode(entry.path("Value").asText("")), UTF_8),
+        new String(Base64.getDecoder().decode(entry.path("Value").asString("")), UTF_8),
         entry.path("ModifyIndex").asLong(),
         entry.path("LockIndex").asLong(),
-        entry.path("Session").asText(""));
+        entry.path("Session").asString(""));
   }
 }

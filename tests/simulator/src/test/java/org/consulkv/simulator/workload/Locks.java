@@ -137,7 +137,7 @@ public final class Locks implements Workload {
       if (!created.isOk()) {
         return;
       }
-      session = created.json().path("ID").asText();
+      session = created.json().path("ID").asString();
       holdersBySession.put(session, holder);
       if (acquire()) {
         hold();
@@ -260,7 +260,7 @@ public final class Locks implements Workload {
       lock.judge();
     }
     List<String> names =
-        operator.require(Request.get("/v1/session/list")).json().findValuesAsText("Name");
+        operator.require(Request.get("/v1/session/list")).json().findValuesAsString("Name");
     for (Round round : rounds) {
       int left = Collections.frequency(names, round.name());
       boolean isDestroyed =

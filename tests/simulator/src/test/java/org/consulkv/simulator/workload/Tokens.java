@@ -1,8 +1,8 @@
 package org.consulkv.simulator.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import org.consulkv.simulator.http.Request;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// Creates ACL tokens through the API.
 public final class Tokens {
@@ -27,6 +27,6 @@ public final class Tokens {
             .require(
                 Request.put("/v1/acl/token", "{\"Policies\": [{\"Name\": \"" + policy + "\"}]}"))
             .json();
-    return new Token(token.path("AccessorID").asText(), token.path("SecretID").asText());
+    return new Token(token.path("AccessorID").asString(), token.path("SecretID").asString());
   }
 }

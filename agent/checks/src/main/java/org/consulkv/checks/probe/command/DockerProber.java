@@ -1,9 +1,5 @@
 package org.consulkv.checks.probe.command;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -11,7 +7,6 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
-import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +18,13 @@ import org.consulkv.checks.probe.network.GoErrorMessages;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.OutputBuffer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Runs a command in a container with the API of the Docker daemon: creates an exec instance,
 /// starts it, reads its output, and inspects its exit code.
@@ -198,29 +200,27 @@ public final class DockerProber implements CommandProber {
 
   private String definition() {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartObject();
-      json.writeBooleanField("AttachStdin", false);
-      json.writeBooleanField("AttachStdout", true);
-      json.writeBooleanField("AttachStderr", true);
-      json.writeBooleanField("Tty", false);
-      json.writeArrayFieldStart("Cmd");
+      json.writeBooleanProperty("AttachStdin", false);
+      json.writeBooleanProperty("AttachStdout", true);
+      json.writeBooleanProperty("AttachStderr", true);
+      json.writeBooleanProperty("Tty", false);
+      json.writeArrayPropertyStart("Cmd");
       for (String arg : probe.args()) {
         json.writeString(arg);
       }
       json.writeEndArray();
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new IllegalStateException("writing to memory", e);
     }
     return text.toString();
   }
 
   /// Returns the value of a field of the outermost object, as text.
   private static String field(String json, String name) {
-    try (JsonParser parser = JSON.createParser(json)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
       if (parser.nextToken() == JsonToken.START_OBJECT) {
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
           boolean matches = parser.currentName().equals(name);
           parser.nextToken();
           if (matches) {
@@ -229,7 +229,7 @@ public final class DockerProber implements CommandProber {
           parser.skipChildren();
         }
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
     throw new IllegalArgumentException("missing field " + name);

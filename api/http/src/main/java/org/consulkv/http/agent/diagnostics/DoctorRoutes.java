@@ -162,9 +162,9 @@ public record DoctorRoutes(Diagnostics diagnostics) {
   private void respond(ApiRequest request, List<String> faults) {
     request.json(json -> {
       json.writeStartObject();
-      json.writeBooleanField("StoresTokens", diagnostics.storesTokens());
-      json.writeStringField("Loading", diagnostics.loading());
-      json.writeFieldName("Faults");
+      json.writeBooleanProperty("StoresTokens", diagnostics.storesTokens());
+      json.writeStringProperty("Loading", diagnostics.loading());
+      json.writeName("Faults");
       TEXTS.write(json, faults);
       json.writeEndObject();
     });

@@ -98,7 +98,7 @@ final class Examination {
     CompletableFuture<Reply> ofServers = api.apply("/v1/operator/vitals");
     CompletableFuture<Reply> pool = api.apply("/v1/internal/ui/agents");
     Reply status = get("/v1/status/leader?stale");
-    Optional<String> leader = read("the leader", "", status).map(it -> it.json().asText());
+    Optional<String> leader = read("the leader", "", status).map(it -> it.json().asString(""));
     leaderless = leader.orElse("").isEmpty();
     Optional<CompletableFuture<Reply>> upgrade =
         leaderless ? Optional.empty() : Optional.of(api.apply("/v1/operator/upgrade"));
@@ -162,7 +162,7 @@ final class Examination {
     Reply reply = get(WatchFindings.KEYS_PATH);
     Fact keys =
         reply.status() == 200 ? read("shared watches", "", reply).orElse(Fact.NONE) : Fact.NONE;
-    return keys.elements().stream().map(key -> key.json().asText()).toList();
+    return keys.elements().stream().map(key -> key.json().asString("")).toList();
   }
 
   /// A server checks the token for this request, so it also works on a client agent that cannot. A

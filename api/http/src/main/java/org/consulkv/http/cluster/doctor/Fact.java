@@ -1,23 +1,23 @@
 package org.consulkv.http.cluster.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// A JSON object that the API has returned. Missing fields and null are read as empty or zero.
 record Fact(JsonNode json) {
   static final Fact NONE = new Fact(MissingNode.getInstance());
 
   String text(String name) {
-    return json.path(name).asText("");
+    return json.path(name).asString("");
   }
 
   long number(String name) {
-    return json.path(name).asLong();
+    return json.path(name).asLong(0);
   }
 
   boolean isTrue(String name) {
-    return json.path(name).asBoolean();
+    return json.path(name).asBoolean(false);
   }
 
   Fact object(String name) {
@@ -25,7 +25,7 @@ record Fact(JsonNode json) {
   }
 
   List<String> texts(String name) {
-    return json.path(name).valueStream().map(JsonNode::asText).toList();
+    return json.path(name).valueStream().map(it -> it.asString("")).toList();
   }
 
   List<Fact> objects(String name) {

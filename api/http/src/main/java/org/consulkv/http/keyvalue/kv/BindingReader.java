@@ -1,8 +1,5 @@
 package org.consulkv.http.keyvalue.kv;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +28,9 @@ import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.CheckRef;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads the checks of a key from the parameters or the JSON of a request. Errors have status 400.
 public final class BindingReader {

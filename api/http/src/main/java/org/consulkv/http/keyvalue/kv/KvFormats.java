@@ -1,6 +1,5 @@
 package org.consulkv.http.keyvalue.kv;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
+import tools.jackson.core.JsonGenerator;
 
 /// Response formats of `GET /v1/kv`.
 final class KvFormats {
@@ -116,11 +116,11 @@ final class KvFormats {
       }
     }
 
-    private static void write(JsonGenerator json, KvPage page) throws IOException {
+    private static void write(JsonGenerator json, KvPage page) {
       switch (page) {
         case KvPage.Count(long count) -> {
           json.writeStartObject();
-          json.writeNumberField("Count", count);
+          json.writeNumberProperty("Count", count);
           json.writeEndObject();
         }
         case KvPage.Keys(var keys, _) -> KvJson.keys(json, keys);
@@ -159,7 +159,7 @@ final class KvFormats {
       }
     }
 
-    private static void write(JsonGenerator json, KvEntry entry) throws IOException {
+    private static void write(JsonGenerator json, KvEntry entry) {
       json.writeStartArray();
       KvJson.entry(json, entry);
       json.writeEndArray();
@@ -209,20 +209,19 @@ final class KvFormats {
   }
 
   /// Writes the result of a purge.
-  static void writePurge(JsonGenerator json, KvWrites.Purge.Result result, boolean details)
-      throws IOException {
+  static void writePurge(JsonGenerator json, KvWrites.Purge.Result result, boolean details) {
     if (!details) {
       json.writeBoolean(true);
       return;
     }
     json.writeStartObject();
-    json.writeBooleanField("UnknownKey", result.isUnknownKey());
-    json.writeArrayFieldStart("Backups");
+    json.writeBooleanProperty("UnknownKey", result.isUnknownKey());
+    json.writeArrayPropertyStart("Backups");
     for (Backups.OfServer one : result.backups()) {
       json.writeStartObject();
-      json.writeStringField("Server", one.server());
-      json.writeBooleanField("Known", one.isKnown());
-      json.writeArrayFieldStart("Files");
+      json.writeStringProperty("Server", one.server());
+      json.writeBooleanProperty("Known", one.isKnown());
+      json.writeArrayPropertyStart("Files");
       for (String file : one.files()) {
         json.writeString(file);
       }

@@ -500,10 +500,10 @@ public final class KvRoutes {
                     json -> {
                       var restored = done.result();
                       json.writeStartObject();
-                      json.writeNumberField("Written", restored.written());
-                      json.writeNumberField("Deleted", restored.deleted());
+                      json.writeNumberProperty("Written", restored.written());
+                      json.writeNumberProperty("Deleted", restored.deleted());
                       if (restored.skipped() > 0) {
-                        json.writeNumberField("Skipped", restored.skipped());
+                        json.writeNumberProperty("Skipped", restored.skipped());
                       }
                       json.writeEndObject();
                     }));

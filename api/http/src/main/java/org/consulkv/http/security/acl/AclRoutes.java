@@ -4,7 +4,6 @@ import static org.consulkv.http.security.acl.AclRequests.ACL_READ;
 import static org.consulkv.http.security.acl.AclRequests.MALFORMED_BODY;
 import static org.consulkv.http.security.acl.AclRequests.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +28,7 @@ import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.consulkv.server.security.replication.ReplicationStatus;
+import tools.jackson.databind.JsonNode;
 
 /// `/v1/acl`: tokens, policies and roles.
 ///

@@ -2,9 +2,6 @@ package org.consulkv.http.security.audit;
 
 import static org.consulkv.base.text.Redaction.HIDDEN;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -17,6 +14,9 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The audit log's record of a request, in the JSON layout of Consul Enterprise. Bodies and other
 /// places that can hold a secret are left out.

@@ -1,6 +1,5 @@
 package org.consulkv.http.security.audit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
@@ -24,6 +23,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.WriteAttempt;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint
 /// can bypass the log.

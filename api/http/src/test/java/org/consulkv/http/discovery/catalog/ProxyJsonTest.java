@@ -3,9 +3,6 @@ package org.consulkv.http.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.consulkv.server.discovery.catalog.CatalogBody;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.Json;
@@ -13,6 +10,9 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class ProxyJsonTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -1,12 +1,14 @@
 package org.consulkv.server.cluster.operator;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.server.format.json.Json;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// The content of `meta.json` in a snapshot archive, with Consul's field names.
 ///
@@ -25,43 +27,45 @@ public record SnapshotMeta(
 
   /// Returns the default policy that a `meta.json` states; empty if it states none.
   static String defaultPolicyOf(String meta) throws IOException {
-    try (JsonParser json = JSON.createParser(meta)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), meta)) {
       json.nextToken();
-      for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      for (String name = json.nextName(); name != null; name = json.nextName()) {
         json.nextToken();
         if (name.equals(DEFAULT_POLICY)) {
-          return json.getText();
+          return json.getString();
         }
         json.skipChildren();
       }
       return "";
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
-  byte[] toJson() throws IOException {
-    var out = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(out)) {
+  byte[] toJson() {
+    return Json.bytes(false, this::write);
+  }
+
+  private void write(JsonGenerator json) {
+    json.writeStartObject();
+    json.writeNumberProperty("Version", 1);
+    json.writeStringProperty("ID", id);
+    json.writeNumberProperty("Index", index);
+    json.writeNumberProperty("Term", term);
+    json.writeObjectPropertyStart("Configuration");
+    json.writeArrayPropertyStart("Servers");
+    for (Peer peer : peers) {
       json.writeStartObject();
-      json.writeNumberField("Version", 1);
-      json.writeStringField("ID", id);
-      json.writeNumberField("Index", index);
-      json.writeNumberField("Term", term);
-      json.writeObjectFieldStart("Configuration");
-      json.writeArrayFieldStart("Servers");
-      for (Peer peer : peers) {
-        json.writeStartObject();
-        json.writeNumberField("Suffrage", peer.voter() ? 0 : 1);
-        json.writeStringField("ID", peer.id());
-        json.writeStringField("Address", peer.address());
-        json.writeEndObject();
-      }
-      json.writeEndArray();
-      json.writeEndObject();
-      json.writeNumberField("ConfigurationIndex", 1);
-      json.writeNumberField("Size", size);
-      json.writeStringField(DEFAULT_POLICY, defaultPolicy);
+      json.writeNumberProperty("Suffrage", peer.voter() ? 0 : 1);
+      json.writeStringProperty("ID", peer.id());
+      json.writeStringProperty("Address", peer.address());
       json.writeEndObject();
     }
-    return out.toByteArray();
+    json.writeEndArray();
+    json.writeEndObject();
+    json.writeNumberProperty("ConfigurationIndex", 1);
+    json.writeNumberProperty("Size", size);
+    json.writeStringProperty(DEFAULT_POLICY, defaultPolicy);
+    json.writeEndObject();
   }
 }

@@ -1,10 +1,5 @@
 package org.consulkv.server.discovery.catalog;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -17,6 +12,12 @@ import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /// Validates the configuration of proxies and gateways in the service mesh.
 public final class MeshValidator {
@@ -29,7 +30,7 @@ public final class MeshValidator {
   private static final int MAX_DOCUMENT_DEPTH = 100;
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder().maxNestingDepth(MAX_DOCUMENT_DEPTH).build())
           .build();
@@ -93,9 +94,9 @@ public final class MeshValidator {
   }
 
   private static boolean isObject(String document) {
-    try (JsonParser json = JSON.createParser(document)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), document)) {
       return json.nextToken() == JsonToken.START_OBJECT && json.skipChildren().nextToken() == null;
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       return false;
     }
   }

@@ -1,7 +1,5 @@
 package org.consulkv.server.discovery.coordinate;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.List;
 import org.consulkv.server.format.json.FieldSource;
 import org.consulkv.server.format.json.JsonMapping;
@@ -9,6 +7,7 @@ import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import tools.jackson.core.JsonGenerator;
 
 /// The JSON of network coordinates.
 public final class CoordinateJson {
@@ -34,7 +33,7 @@ public final class CoordinateJson {
   private CoordinateJson() {}
 
   /// Writes whole numbers without a fraction, as Consul does.
-  private static void write(JsonGenerator json, double value) throws IOException {
+  private static void write(JsonGenerator json, double value) {
     if (value == Math.rint(value) && Math.abs(value) < 1e15) {
       json.writeNumber((long) value);
     } else {

@@ -1,6 +1,5 @@
 package org.consulkv.server.format.filter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
@@ -9,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.TextSearch;
 import org.consulkv.server.format.filter.Expression.Match;
+import tools.jackson.databind.JsonNode;
 
 /// A JSON document. The type of the selected part decides how it is compared.
 record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
@@ -41,9 +41,9 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
       case IS_NOT_EMPTY -> node -> !isEmpty(node);
       case MATCHES, NOT_MATCHES -> {
         Predicate<JsonNode> text =
-            new Field.TextField<JsonNode>(JsonNode::asText)
+            new Field.TextField<JsonNode>(JsonNode::asString)
                 .matching(match, match.selector().size());
-        yield node -> node.isTextual() ? text.test(node) : match.operator().holdsIfMissing();
+        yield node -> node.isString() ? text.test(node) : match.operator().holdsIfMissing();
       }
       case LESS, AT_MOST, GREATER, AT_LEAST -> ordered(match);
     };
@@ -54,7 +54,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
     return node ->
         node.isNumber()
             ? number != null && node.decimalValue().compareTo(number) == 0
-            : node.isValueNode() && node.asText().equals(value);
+            : node.isValueNode() && node.asString("null").equals(value);
   }
 
   /// An element of an array, a name in an object, or a part of a string.
@@ -63,7 +63,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
     var search = new TextSearch(value);
     return node -> {
       if (!node.isArray()) {
-        return node.isTextual() ? search.indexIn(node.asText()) >= 0 : node.has(value);
+        return node.isString() ? search.indexIn(node.asString()) >= 0 : node.has(value);
       }
       for (JsonNode element : node) {
         if (equal.test(element)) {
@@ -75,7 +75,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
   }
 
   private static boolean isEmpty(JsonNode node) {
-    return node.isContainerNode() ? node.isEmpty() : node.isNull() || node.asText().isEmpty();
+    return node.isContainer() ? node.isEmpty() : node.asString().isEmpty();
   }
 
   private static Predicate<JsonNode> ordered(Match match) {

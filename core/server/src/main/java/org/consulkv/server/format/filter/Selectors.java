@@ -1,6 +1,5 @@
 package org.consulkv.server.format.filter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.format.json.MappedField;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The fields that filters can select in one type of value, by their names in JSON, which are
 /// case-sensitive.

@@ -1,12 +1,12 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The fields of a JSON object. Of names that differ only in case, the last one counts.
 ///

@@ -1,8 +1,5 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,6 +13,8 @@ import org.consulkv.state.configentry.ConfigValue.Flag;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /// Reads and writes configuration entries and other structured data as JSON.
 public final class ConfigJson {
@@ -52,8 +51,8 @@ public final class ConfigJson {
 
   private static ConfigValue value(JsonNode node) {
     return switch (node.getNodeType()) {
-      case STRING -> new Text(node.textValue());
-      case NUMBER -> new Numeric(node.doubleValue());
+      case STRING -> new Text(node.stringValue());
+      case NUMBER -> new Numeric(node.numberValue().doubleValue());
       case BOOLEAN -> new Flag(node.booleanValue());
       case ARRAY -> {
         List<ConfigValue> items = new ArrayList<>();
@@ -69,22 +68,22 @@ public final class ConfigJson {
     };
   }
 
-  public static void entry(JsonGenerator json, ConfigEntry entry) throws IOException {
+  public static void entry(JsonGenerator json, ConfigEntry entry) {
     json.writeStartObject();
     writeFields(json, entry.data());
-    json.writeNumberField("CreateIndex", entry.createIndex());
-    json.writeNumberField("ModifyIndex", entry.modifyIndex());
+    json.writeNumberProperty("CreateIndex", entry.createIndex());
+    json.writeNumberProperty("ModifyIndex", entry.modifyIndex());
     json.writeEndObject();
   }
 
-  private static void writeFields(JsonGenerator json, Fields fields) throws IOException {
+  private static void writeFields(JsonGenerator json, Fields fields) {
     for (Map.Entry<String, ConfigValue> field : fields.fields().entrySet()) {
-      json.writeFieldName(field.getKey());
+      json.writeName(field.getKey());
       write(json, field.getValue());
     }
   }
 
-  public static void write(JsonGenerator json, ConfigValue value) throws IOException {
+  public static void write(JsonGenerator json, ConfigValue value) {
     switch (value) {
       case Absent _ -> json.writeNull();
       case Text text -> json.writeString(text.text());

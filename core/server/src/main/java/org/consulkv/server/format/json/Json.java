@@ -1,14 +1,8 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -18,13 +12,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.core.util.Separators;
 
 /// Writes JSON in Consul's two layouts: compact, or indented by four spaces with a final line feed.
 public final class Json {
+  /// Events of a stream bring their own separators. The default pool of buffers would never shrink.
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
-          .disable(com.fasterxml.jackson.core.StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .rootValueSeparator("")
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .recyclerPool(JsonRecyclerPools.threadLocalPool())
           .build();
+
   private static final DefaultIndenter INDENT = new DefaultIndenter("    ", "\n");
   private static final DefaultPrettyPrinter PRETTY = pretty();
 
@@ -32,14 +42,38 @@ public final class Json {
 
   /// Writes one value.
   public interface Content {
-    void write(JsonGenerator json) throws IOException;
+    void write(JsonGenerator json);
+  }
+
+  /// What a generator would otherwise get from an `ObjectMapper`.
+  private static final class Context extends ObjectWriteContext.Base {
+    private final boolean pretty;
+
+    Context(boolean pretty) {
+      this.pretty = pretty;
+    }
+
+    @Override
+    public @Nullable PrettyPrinter getPrettyPrinter() {
+      return pretty ? PRETTY.createInstance() : null;
+    }
+
+    /// Called for the binary nodes of a tree that is copied.
+    @Override
+    public void writeValue(JsonGenerator json, Object value) {
+      if (value instanceof byte[] binary) {
+        json.writeBinary(binary);
+      } else {
+        super.writeValue(json, value);
+      }
+    }
   }
 
   private static DefaultPrettyPrinter pretty() {
     Separators separators =
         Separators.createDefaultInstance()
             .withRootSeparator("")
-            .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+            .withObjectNameValueSpacing(Separators.Spacing.AFTER)
             .withArrayEmptySeparator("")
             .withObjectEmptySeparator("");
     return new DefaultPrettyPrinter(separators)
@@ -49,24 +83,23 @@ public final class Json {
 
   public static byte[] bytes(boolean pretty, Content content) {
     var out = new ByteArrayOutputStream(256);
-    inMemory(out, pretty, content);
+    generate(out, pretty, content);
     return out.toByteArray();
   }
 
-  private static void inMemory(OutputStream out, boolean pretty, Content content) {
+  /// Writes the value to a stream, which stays open.
+  ///
+  /// @throws IOException the one that the stream has thrown
+  public static void write(OutputStream out, boolean pretty, Content content) throws IOException {
     try {
-      write(out, pretty, content);
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write JSON to memory", e);
+      generate(out, pretty, content);
+    } catch (JacksonIOException e) {
+      throw e.getCause();
     }
   }
 
-  /// Writes the value to a stream, which stays open.
-  public static void write(OutputStream out, boolean pretty, Content content) throws IOException {
-    try (JsonGenerator json = FACTORY.createGenerator(out)) {
-      if (pretty) {
-        json.setPrettyPrinter(PRETTY.createInstance());
-      }
+  private static void generate(OutputStream out, boolean pretty, Content content) {
+    try (JsonGenerator json = FACTORY.createGenerator(new Context(pretty), out)) {
       content.write(json);
       if (pretty) {
         json.writeRaw('\n');
@@ -75,7 +108,7 @@ public final class Json {
   }
 
   /// Writes a string from UTF-8; malformed bytes are replaced by U+FFFD.
-  public static void text(JsonGenerator json, byte[] utf8) throws IOException {
+  public static void text(JsonGenerator json, byte[] utf8) {
     for (byte b : utf8) {
       if (b < 0) {
         json.writeString(decode(utf8));
@@ -86,7 +119,7 @@ public final class Json {
   }
 
   /// Writes nested maps, collections, strings, numbers and booleans.
-  public static void value(JsonGenerator json, @Nullable Object value) throws IOException {
+  public static void value(JsonGenerator json, @Nullable Object value) {
     switch (value) {
       case null -> json.writeNull();
       case Boolean truth -> json.writeBoolean(truth);
@@ -96,7 +129,7 @@ public final class Json {
       case Map<?, ?> map -> {
         json.writeStartObject();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-          json.writeFieldName(String.valueOf(entry.getKey()));
+          json.writeName(String.valueOf(entry.getKey()));
           value(json, entry.getValue());
         }
         json.writeEndObject();
@@ -113,7 +146,7 @@ public final class Json {
   }
 
   /// Writes an unsigned 64-bit number.
-  public static void unsigned(JsonGenerator json, long value) throws IOException {
+  public static void unsigned(JsonGenerator json, long value) {
     if (value >= 0) {
       json.writeNumber(value);
     } else {

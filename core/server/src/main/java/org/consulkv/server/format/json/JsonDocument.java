@@ -1,11 +1,6 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +10,11 @@ import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// JSON objects with any content, stored as compact text. Equal objects have equal texts, because
 /// names are sorted and whole numbers have no fraction.
@@ -34,10 +34,8 @@ public final class JsonDocument {
 
   private static String text(Object object) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(text)) {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
       write(json, object);
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing JSON to memory", e);
     }
     return text.toString();
   }
@@ -52,18 +50,18 @@ public final class JsonDocument {
   }
 
   /// Builds no hash table, which would be slow for many names with the same hash code.
-  private static void writeSorted(JsonGenerator json, SyntaxNode.Fields object) throws IOException {
+  private static void writeSorted(JsonGenerator json, SyntaxNode.Fields object) {
     List<SyntaxNode.Field> fields = new ArrayList<>(object.entries());
     fields.sort(Comparator.comparing(SyntaxNode.Field::name));
     json.writeStartObject();
     for (SyntaxNode.Field field : fields) {
-      json.writeFieldName(field.name());
+      json.writeName(field.name());
       write(json, field.value());
     }
     json.writeEndObject();
   }
 
-  private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+  private static void write(JsonGenerator json, @Nullable Object value) {
     switch (value) {
       case null -> json.writeNull();
       case String text -> json.writeString(text);
@@ -78,7 +76,7 @@ public final class JsonDocument {
         map.forEach((name, inner) -> sorted.put(String.valueOf(name), inner));
         json.writeStartObject();
         for (Map.Entry<String, @Nullable Object> entry : sorted.entrySet()) {
-          json.writeFieldName(entry.getKey());
+          json.writeName(entry.getKey());
           write(json, entry.getValue());
         }
         json.writeEndObject();
@@ -95,13 +93,13 @@ public final class JsonDocument {
   }
 
   /// Writes a document with the formatting of the surrounding JSON.
-  public static void copy(JsonGenerator json, String document) throws IOException {
+  public static void copy(JsonGenerator json, String document) {
     if (document.isEmpty()) {
       json.writeStartObject();
       json.writeEndObject();
       return;
     }
-    try (JsonParser parser = FACTORY.createParser(document)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), document)) {
       parser.nextToken();
       json.copyCurrentStructure(parser);
     }

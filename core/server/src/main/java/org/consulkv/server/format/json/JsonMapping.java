@@ -1,7 +1,5 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -10,6 +8,7 @@ import org.consulkv.server.format.json.MappedField.Origin;
 import org.consulkv.server.format.json.RecordAccess.Component;
 import org.consulkv.server.format.json.RecordAccess.Draft;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// The JSON form of one object: a table with one line for each field, in the order of the output.
 /// Writing, reading, the selectors of filters (`Selectors.of`) and the OpenAPI schema (one line in
@@ -208,7 +207,7 @@ public final class JsonMapping<T> implements JsonType<T> {
   }
 
   @Override
-  public void write(JsonGenerator json, T value) throws IOException {
+  public void write(JsonGenerator json, T value) {
     json.writeStartObject();
     writeFields(json, value);
     json.writeEndObject();
@@ -221,7 +220,7 @@ public final class JsonMapping<T> implements JsonType<T> {
 
   /// Writes the fields into an object that the caller has started.
   @SuppressWarnings("ReferenceEquality") // Each component has one instance.
-  public void writeFields(JsonGenerator json, T value) throws IOException {
+  public void writeFields(JsonGenerator json, T value) {
     // The fields of an included record follow each other, so it is fetched once.
     Component holder = null;
     Object start = value;

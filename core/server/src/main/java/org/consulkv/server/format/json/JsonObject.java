@@ -1,9 +1,5 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BinaryNode;
-import com.fasterxml.jackson.databind.node.JsonNodeType;
-import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +10,10 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BinaryNode;
+import tools.jackson.databind.node.JsonNodeType;
+import tools.jackson.databind.node.NullNode;
 
 /// A JSON object in a request body, read as Go does: field names are not case-sensitive, a missing
 /// or null field has the zero value of its type, and errors say what a field must be.
@@ -71,7 +71,7 @@ public final class JsonObject implements FieldSource {
   private boolean isEmptyEnterpriseField(String name) {
     JsonNode node = value(name);
     return ENTERPRISE_FIELDS.stream().anyMatch(it -> Ascii.same(name, it))
-        && (node == null || (node.isTextual() && node.textValue().isEmpty()));
+        && (node == null || (node.isString() && node.stringValue().isEmpty()));
   }
 
   /// The names of all fields, as the client wrote them.
@@ -110,7 +110,7 @@ public final class JsonObject implements FieldSource {
   @Override
   public String text(String name) throws JsonDecodeException {
     JsonNode node = value(name, JsonNodeType.STRING, "a string");
-    return node == null ? "" : JsonScalars.text(node.textValue());
+    return node == null ? "" : JsonScalars.text(node.stringValue());
   }
 
   @Override
@@ -173,10 +173,10 @@ public final class JsonObject implements FieldSource {
     if (node instanceof BinaryNode binary) {
       return Bytes.owning(binary.binaryValue());
     }
-    if (!node.isTextual()) {
+    if (!node.isString()) {
       throw mismatch(node, name, "a string in base64");
     }
-    return JsonScalars.base64(node.textValue());
+    return JsonScalars.base64(node.stringValue());
   }
 
   /// A duration in Go's notation, or a number of nanoseconds; null if absent.
@@ -202,7 +202,7 @@ public final class JsonObject implements FieldSource {
   }
 
   private double real(JsonNode node, String name) throws JsonDecodeException {
-    if (!node.isNumber() || !Double.isFinite(node.doubleValue())) {
+    if (!Double.isFinite(node.doubleValue(Double.NaN))) {
       throw mismatch(node, name, "a number");
     }
     return node.doubleValue();
@@ -243,8 +243,8 @@ public final class JsonObject implements FieldSource {
     if (node == null) {
       return null;
     }
-    if (node.isTextual()) {
-      return node.textValue();
+    if (node.isString()) {
+      return node.stringValue();
     }
     if (node.isNumber()) {
       return node.numberValue();
@@ -261,10 +261,10 @@ public final class JsonObject implements FieldSource {
     }
     List<String> texts = new ArrayList<>();
     for (JsonNode element : node) {
-      if (!element.isTextual() && !element.isNull()) {
+      if (!element.isString() && !element.isNull()) {
         throw mismatch(element, name, "a list of strings");
       }
-      texts.add(element.isNull() ? "" : JsonScalars.text(element.textValue()));
+      texts.add(element.isNull() ? "" : JsonScalars.text(element.stringValue()));
     }
     return texts;
   }
@@ -279,12 +279,12 @@ public final class JsonObject implements FieldSource {
     Map<String, String> map = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       JsonNode value = entry.getValue();
-      if (!value.isTextual() && !value.isNull()) {
+      if (!value.isString() && !value.isNull()) {
         throw mismatch(value, name, "an object of strings");
       }
       map.put(
           JsonScalars.text(entry.getKey()),
-          value.isNull() ? "" : JsonScalars.text(value.textValue()));
+          value.isNull() ? "" : JsonScalars.text(value.stringValue()));
     }
     return map;
   }
@@ -326,7 +326,7 @@ public final class JsonObject implements FieldSource {
     if (node == null) {
       return null;
     }
-    return node.isTextual() ? node.textValue() : node.isNumber() ? node.numberValue() : null;
+    return node.isString() ? node.stringValue() : node.isNumber() ? node.numberValue() : null;
   }
 
   /// A list of nested objects; empty if absent.

@@ -2,22 +2,22 @@ package org.consulkv.server.format.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.file.TextFiles;
 import org.consulkv.hcl.JsonSyntaxParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
 /// have Go's text.
@@ -75,23 +75,23 @@ public final class JsonReader {
 
   /// Builds the value that starts at the current token; the parser limits the depth. Jackson's
   /// `ObjectMapper` would load 300 classes for this, which take 4 MB on every client agent.
-  private static JsonNode value(JsonParser parser) throws IOException {
+  private static JsonNode value(JsonParser parser) {
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(parser);
       case START_ARRAY -> array(parser);
-      case VALUE_STRING -> NODES.textNode(parser.getText());
+      case VALUE_STRING -> NODES.stringNode(parser.getString());
       case VALUE_NUMBER_INT -> integer(parser);
       case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
       case VALUE_NULL -> NODES.nullNode();
-      default -> throw new JsonParseException(parser, "unexpected " + parser.getText());
+      default -> throw new StreamReadException(parser, "unexpected " + parser.getString());
     };
   }
 
   /// Moves a repeated field to the end, so that it also overrides spellings in another case.
-  private static JsonNode object(JsonParser parser) throws IOException {
+  private static JsonNode object(JsonParser parser) {
     ObjectNode object = NODES.objectNode();
-    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
       parser.nextToken();
       JsonNode value = value(parser);
       if (object.replace(name, value) != null) {
@@ -102,7 +102,7 @@ public final class JsonReader {
     return object;
   }
 
-  private static JsonNode array(JsonParser parser) throws IOException {
+  private static JsonNode array(JsonParser parser) {
     ArrayNode array = NODES.arrayNode();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       array.add(value(parser));
@@ -110,7 +110,7 @@ public final class JsonReader {
     return array;
   }
 
-  private static JsonNode integer(JsonParser parser) throws IOException {
+  private static JsonNode integer(JsonParser parser) {
     return switch (parser.getNumberType()) {
       case INT -> NODES.numberNode(parser.getIntValue());
       case LONG -> NODES.numberNode(parser.getLongValue());
@@ -149,23 +149,21 @@ public final class JsonReader {
     if (text.isBlank()) {
       throw new JsonDecodeException("EOF");
     }
-    try (JsonParser parser = PARSERS.createParser(text)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), text)) {
       if (parser.nextToken() == null) {
         throw new JsonDecodeException("EOF");
       }
       return value(parser);
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       throw new JsonDecodeException("unexpected EOF");
-    } catch (JsonParseException e) {
+    } catch (StreamReadException e) {
       throw new JsonDecodeException(asGo(e));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new JsonDecodeException("json: " + JsonSyntaxParser.reason(e));
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read JSON from memory", e);
     }
   }
 
-  private static String asGo(JsonParseException problem) {
+  private static String asGo(StreamReadException problem) {
     String message = JsonSyntaxParser.reason(problem);
     Matcher character = CHARACTER.matcher(message);
     if (!character.find()) {

@@ -1,7 +1,5 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -9,6 +7,7 @@ import java.util.Objects;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// A type without declared parts. The constants are in [JsonTypes].
 public record JsonScalar<V>(Kind kind) implements JsonType<V> {
@@ -39,7 +38,7 @@ public record JsonScalar<V>(Kind kind) implements JsonType<V> {
   }
 
   @Override
-  public void write(JsonGenerator json, V value) throws IOException {
+  public void write(JsonGenerator json, V value) {
     switch (kind) {
       case TEXT -> json.writeString((String) value);
       case FLAG -> json.writeBoolean((Boolean) value);

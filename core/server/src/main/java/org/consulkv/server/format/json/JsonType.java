@@ -1,7 +1,5 @@
 package org.consulkv.server.format.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// The JSON form of values of one Java type. [JsonTypes] has the common ones, and a [JsonMapping]
 /// is that of an object. Selectors, schemas and other formats are derived by a `switch` over the
@@ -20,7 +19,7 @@ public sealed interface JsonType<V>
         JsonType.MapOf,
         JsonType.Converted,
         JsonType.Custom {
-  void write(JsonGenerator json, V value) throws IOException;
+  void write(JsonGenerator json, V value);
 
   /// Reads a field; if it is missing, returns the zero value, or null if the type has none.
   @Nullable V read(FieldSource in, String name) throws JsonDecodeException;
@@ -62,7 +61,7 @@ public sealed interface JsonType<V>
   }
 
   interface Writer<V> {
-    void write(JsonGenerator json, V value) throws IOException;
+    void write(JsonGenerator json, V value);
   }
 
   /// Reads a field, which may be missing.
@@ -73,7 +72,7 @@ public sealed interface JsonType<V>
   /// A list of strings, numbers or objects.
   record ListOf<E>(JsonType<E> element) implements JsonType<List<E>> {
     @Override
-    public void write(JsonGenerator json, List<E> list) throws IOException {
+    public void write(JsonGenerator json, List<E> list) {
       json.writeStartArray();
       for (E each : list) {
         element.write(json, each);
@@ -112,10 +111,10 @@ public sealed interface JsonType<V>
   /// A map of strings, lists of strings or objects.
   record MapOf<E>(JsonType<E> element) implements JsonType<Map<String, E>> {
     @Override
-    public void write(JsonGenerator json, Map<String, E> map) throws IOException {
+    public void write(JsonGenerator json, Map<String, E> map) {
       json.writeStartObject();
       for (Map.Entry<String, E> entry : map.entrySet()) {
-        json.writeFieldName(entry.getKey());
+        json.writeName(entry.getKey());
         element.write(json, entry.getValue());
       }
       json.writeEndObject();
@@ -149,7 +148,7 @@ public sealed interface JsonType<V>
   record Converted<B, W>(JsonType<B> base, Function<W, B> encode, Decoder<B, W> decoder)
       implements JsonType<W> {
     @Override
-    public void write(JsonGenerator json, W value) throws IOException {
+    public void write(JsonGenerator json, W value) {
       base.write(json, encode.apply(value));
     }
 
@@ -182,7 +181,7 @@ public sealed interface JsonType<V>
   ///   Java type
   record Custom<V>(JsonType<?> schema, Writer<V> writer, Reader<V> reader) implements JsonType<V> {
     @Override
-    public void write(JsonGenerator json, V value) throws IOException {
+    public void write(JsonGenerator json, V value) {
       writer.write(json, value);
     }
 

@@ -2,9 +2,6 @@ package org.consulkv.server.format.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.io.SerializedString;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +10,8 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.server.format.json.RecordAccess.Component;
 import org.consulkv.server.format.json.RecordAccess.Draft;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.io.SerializedString;
 
 /// One field of a [JsonMapping].
 ///
@@ -163,31 +162,31 @@ public final class MappedField {
 
   /// @param start as for [#getFrom]
   @SuppressWarnings("ReferenceEquality") // An equal value is written in the same way, but slower.
-  void write(JsonGenerator json, @Nullable Object start) throws IOException {
+  void write(JsonGenerator json, @Nullable Object start) {
     Object value = getFrom(start);
     if (value == null) {
       if (!omitNull) {
-        json.writeFieldName(name);
+        json.writeName(name);
         writeNull(json);
       }
     } else if (value instanceof String text && isPlainText) {
       if (!omitEmpty || !text.isEmpty()) {
-        json.writeFieldName(name);
+        json.writeName(name);
         json.writeString(text);
       }
     } else if (value == usual && json.getPrettyPrinter() == null) {
-      json.writeFieldName(name);
+      json.writeName(name);
       json.writeRawValue(usualJson);
     } else if (!(omitEmpty || emptyAsNull) || !type.isEmpty(value)) {
-      json.writeFieldName(name);
+      json.writeName(name);
       type.write(json, value);
     } else if (!omitEmpty) {
-      json.writeFieldName(name);
+      json.writeName(name);
       json.writeNull();
     }
   }
 
-  private void writeNull(JsonGenerator json) throws IOException {
+  private void writeNull(JsonGenerator json) {
     if (!nullAsEmpty) {
       json.writeNull();
     } else if ((JsonType<?>) type instanceof JsonType.ListOf<?>) {

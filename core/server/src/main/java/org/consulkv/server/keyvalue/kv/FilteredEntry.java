@@ -1,10 +1,5 @@
 package org.consulkv.server.keyvalue.kv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.server.engine.error.ApiException;
@@ -19,16 +14,21 @@ import org.consulkv.state.health.KeyHealthReport.CheckReport;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /// An entry while a filter tests it. Its value is decoded at most once.
 ///
 /// Threading: confined to one thread.
 public final class FilteredEntry {
   private static final ObjectMapper MAPPER =
-      new ObjectMapper(JsonSyntaxParser.newFactory())
-          .enable(
-              DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
-              DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+      JsonMapper.builder(JsonSyntaxParser.newFactory())
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .build();
 
   private static final String HEALTH = "Health";
 
@@ -100,7 +100,7 @@ public final class FilteredEntry {
           throw Filter.tooLarge("a value has too many JSON values to select from");
         }
         json = MAPPER.readTree(text());
-      } catch (JsonProcessingException | NumberFormatException notJson) {
+      } catch (JacksonException | NumberFormatException notJson) {
         json = MissingNode.getInstance();
       }
     }

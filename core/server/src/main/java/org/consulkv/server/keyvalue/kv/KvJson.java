@@ -1,8 +1,5 @@
 package org.consulkv.server.keyvalue.kv;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.io.SerializedString;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
@@ -16,6 +13,8 @@ import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.io.SerializedString;
 
 /// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is
 /// written by hand; [KvMappings] describes the same JSON.
@@ -35,7 +34,7 @@ public final class KvJson {
 
   private KvJson() {}
 
-  public static void entries(JsonGenerator json, List<KvEntry> entries) throws IOException {
+  public static void entries(JsonGenerator json, List<KvEntry> entries) {
     json.writeStartArray();
     for (KvEntry entry : entries) {
       entry(json, entry);
@@ -44,40 +43,39 @@ public final class KvJson {
   }
 
   /// Writes one entry. An empty value is written as `null`.
-  public static void entry(JsonGenerator json, KvEntry entry) throws IOException {
+  public static void entry(JsonGenerator json, KvEntry entry) {
     entry(json, entry, KvDetails.NONE, null);
   }
 
   /// Writes one entry with those details that it has.
   public static void entry(
-      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable KeyHealthReport health)
-      throws IOException {
+      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable KeyHealthReport health) {
     json.writeStartObject();
     fields(json, entry);
     if (!details.ttl().isZero()) {
-      json.writeStringField("TTL", GoDuration.format(details.ttl()));
-      json.writeStringField(
+      json.writeStringProperty("TTL", GoDuration.format(details.ttl()));
+      json.writeStringProperty(
           "ExpiresIn", GoDuration.format(Duration.ofMillis(details.expiresIn().toMillis())));
     }
     if (details.fence() != 0) {
-      json.writeNumberField("Fence", details.fence());
+      json.writeNumberProperty("Fence", details.fence());
     }
     if (health != null) {
-      json.writeFieldName("Health");
+      json.writeName("Health");
       KeyHealthJson.BRIEF.write(json, health);
     }
     json.writeEndObject();
   }
 
   /// Writes the fields of an entry into the current object.
-  public static void fields(JsonGenerator json, KvEntry entry) throws IOException {
-    json.writeFieldName(LOCK_INDEX);
+  public static void fields(JsonGenerator json, KvEntry entry) {
+    json.writeName(LOCK_INDEX);
     json.writeNumber(entry.lockIndex());
-    json.writeFieldName(KEY);
+    json.writeName(KEY);
     Json.text(json, entry.key().encoded().shared());
-    json.writeFieldName(FLAGS);
+    json.writeName(FLAGS);
     Json.unsigned(json, entry.flags());
-    json.writeFieldName(VALUE);
+    json.writeName(VALUE);
     byte[] value = entry.value().shared();
     if (value.length == 0) {
       json.writeNull();
@@ -86,16 +84,16 @@ public final class KvJson {
     }
     SessionId holder = entry.holder();
     if (holder != null) {
-      json.writeFieldName(SESSION);
+      json.writeName(SESSION);
       json.writeString(holder.text());
     }
-    json.writeFieldName(CREATE_INDEX);
+    json.writeName(CREATE_INDEX);
     json.writeNumber(entry.createIndex());
-    json.writeFieldName(MODIFY_INDEX);
+    json.writeName(MODIFY_INDEX);
     json.writeNumber(entry.modifyIndex());
   }
 
-  public static void keys(JsonGenerator json, List<Key> keys) throws IOException {
+  public static void keys(JsonGenerator json, List<Key> keys) {
     json.writeStartArray();
     for (Key key : keys) {
       Json.text(json, key.encoded().shared());

@@ -1,12 +1,5 @@
 package org.consulkv.server.keyvalue.kv;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -15,12 +8,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.SyncCommand.Edit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 
 /// Reads `{"Set":[{"Key":…,"Value":…,"Flags":…}],"Delete":[…]}` while it arrives, so that only the
 /// edits take memory. Unknown fields are refused: a misspelt one would apply half a change.
@@ -57,7 +59,7 @@ final class SyncBody {
   static List<Edit> read(
       InputStream body, Key prefix, long maxValueBytes, MemoryBudget.Transfer memory) {
     try (body;
-        JsonParser json = factory(maxValueBytes).createParser(body)) {
+        JsonParser json = factory(maxValueBytes).createParser(ObjectReadContext.empty(), body)) {
       return new SyncBody(json, prefix, maxValueBytes, memory).readAll();
     } catch (StreamConstraintsException e) {
       throw new ApiException(
@@ -66,21 +68,25 @@ final class SyncBody {
               + maxValueBytes
               + " bytes (limits.kv_max_value_size)",
           e);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonIOException e) {
+      throw notReceived(e.getCause(), memory);
+    } catch (JacksonException e) {
       throw new ApiException(
-          ErrorKind.BAD_REQUEST, "Request decode failed: " + e.getOriginalMessage(), e);
+          ErrorKind.BAD_REQUEST, "Request decode failed: " + JsonSyntaxParser.reason(e), e);
     } catch (IOException e) {
-      if (!memory.progress(0, 0)) {
-        throw overloaded();
-      }
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST, "failed to receive the body: " + e.getMessage(), e);
+      throw notReceived(e, memory);
     }
   }
 
+  private static ApiException notReceived(IOException cause, MemoryBudget.Transfer memory) {
+    return memory.progress(0, 0)
+        ? new ApiException(
+            ErrorKind.BAD_REQUEST, "failed to receive the body: " + cause.getMessage(), cause)
+        : overloaded();
+  }
+
   private static JsonFactory factory(long maxValueBytes) {
-    return new JsonFactoryBuilder()
-        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+    return JsonFactory.builder()
         .streamReadConstraints(
             StreamReadConstraints.builder()
                 .maxStringLength(maxTextChars(maxValueBytes))
@@ -93,10 +99,10 @@ final class SyncBody {
     return (int) Math.max(MAX_KEY_CHARS, Math.min(maxValueBytes, MAX_BYTES) / 3 * 4 + 4);
   }
 
-  private List<Edit> readAll() throws IOException {
+  private List<Edit> readAll() {
     charge(0);
     require(json.nextToken() == JsonToken.START_OBJECT, "the body must be an object");
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       boolean deletes = field.equals("Delete");
       require(deletes || field.equals("Set"), "unknown field \"" + field + "\"");
       if (json.nextToken() != JsonToken.VALUE_NULL) {
@@ -113,12 +119,12 @@ final class SyncBody {
     return edits;
   }
 
-  private Edit set() throws IOException {
+  private Edit set() {
     require(json.hasToken(JsonToken.START_OBJECT), "an element of Set must be an object");
     Key key = Key.EMPTY;
     Bytes value = Bytes.EMPTY;
     long flags = 0;
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
         case "Key" -> key = key();
@@ -130,28 +136,28 @@ final class SyncBody {
     return Edit.set(key, value, flags);
   }
 
-  private Key key() throws IOException {
+  private Key key() {
     require(json.hasToken(JsonToken.VALUE_STRING), "a key must be a string");
-    String text = json.getText();
+    String text = json.getString();
     require(text.length() <= MAX_KEY_CHARS, "a key has more than " + MAX_KEY_CHARS + " characters");
     Key key = Key.of(text);
     require(key.text().equals(text), "a key is not valid Unicode");
     return key;
   }
 
-  private Bytes value() throws IOException {
+  private Bytes value() {
     require(json.hasToken(JsonToken.VALUE_STRING), "Value must be a string in base64");
     try {
-      return Bytes.owning(Base64.getDecoder().decode(json.getText()));
+      return Bytes.owning(Base64.getDecoder().decode(json.getString()));
     } catch (IllegalArgumentException _) {
       throw malformed("Value must be a string in base64");
     }
   }
 
-  private long flags() throws IOException {
+  private long flags() {
     require(json.hasToken(JsonToken.VALUE_NUMBER_INT), "Flags must be an integer");
     try {
-      return Long.parseUnsignedLong(json.getText());
+      return Long.parseUnsignedLong(json.getString());
     } catch (NumberFormatException _) {
       throw malformed("Flags must be an unsigned integer of 64 bits");
     }

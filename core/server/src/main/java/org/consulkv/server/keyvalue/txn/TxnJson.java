@@ -1,7 +1,5 @@
 package org.consulkv.server.keyvalue.txn;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
@@ -9,6 +7,7 @@ import org.consulkv.server.keyvalue.kv.KvJson;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.txn.TxnOutcome;
+import tools.jackson.core.JsonGenerator;
 
 /// Writes the outcomes of transactions as JSON.
 public final class TxnJson {
@@ -17,22 +16,22 @@ public final class TxnJson {
   private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
-  public static void written(JsonGenerator json, TxnResult outcome) throws IOException {
+  public static void written(JsonGenerator json, TxnResult outcome) {
     json.writeStartObject();
     outcome(json, outcome);
     json.writeEndObject();
   }
 
   /// Writes the outcome of a read-only transaction, for which Consul adds the fields of a query.
-  public static void read(JsonGenerator json, TxnResult outcome, long index) throws IOException {
+  public static void read(JsonGenerator json, TxnResult outcome, long index) {
     json.writeStartObject();
     outcome(json, outcome);
-    json.writeNumberField("Index", index);
-    json.writeNumberField("LastContact", 0);
-    json.writeBooleanField("KnownLeader", true);
-    json.writeStringField("ConsistencyLevel", "");
-    json.writeBooleanField("NotModified", false);
-    json.writeNumberField("Backend", 0);
+    json.writeNumberProperty("Index", index);
+    json.writeNumberProperty("LastContact", 0);
+    json.writeBooleanProperty("KnownLeader", true);
+    json.writeStringProperty("ConsistencyLevel", "");
+    json.writeBooleanProperty("NotModified", false);
+    json.writeNumberProperty("Backend", 0);
     json.writeEndObject();
   }
 
@@ -51,53 +50,53 @@ public final class TxnJson {
     return bytes[0];
   }
 
-  private static void outcome(JsonGenerator json, TxnResult outcome) throws IOException {
+  private static void outcome(JsonGenerator json, TxnResult outcome) {
     if (outcome.isCommitted()) {
       Boolean succeeded = outcome.succeeded();
-      json.writeArrayFieldStart("Results");
+      json.writeArrayPropertyStart("Results");
       outcome.forEach(result -> {
         result(json, result);
         return true;
       });
       json.writeEndArray();
-      json.writeNullField("Errors");
+      json.writeNullProperty("Errors");
       if (succeeded != null) {
-        json.writeBooleanField("Succeeded", succeeded);
+        json.writeBooleanProperty("Succeeded", succeeded);
       }
     } else {
-      json.writeNullField("Results");
-      json.writeArrayFieldStart("Errors");
+      json.writeNullProperty("Results");
+      json.writeArrayPropertyStart("Errors");
       for (TxnOutcome.Failure failure : outcome.failures()) {
         json.writeStartObject();
-        json.writeNumberField("OpIndex", failure.operation());
-        json.writeStringField("What", failure.reason());
+        json.writeNumberProperty("OpIndex", failure.operation());
+        json.writeStringProperty("What", failure.reason());
         json.writeEndObject();
       }
       json.writeEndArray();
     }
   }
 
-  private static void result(JsonGenerator json, TxnOutcome.Result result) throws IOException {
+  private static void result(JsonGenerator json, TxnOutcome.Result result) {
     json.writeStartObject();
     switch (result) {
       case TxnOutcome.KvResult(var entry, var details, var health) -> {
-        json.writeFieldName("KV");
+        json.writeName("KV");
         KvJson.entry(json, entry, details, health);
       }
       case TxnOutcome.MissingKeyResult(Key key) -> {
-        json.writeFieldName("KV");
+        json.writeName("KV");
         KvJson.entry(json, new KvEntry(key, Bytes.EMPTY, 0, 0, null, 0, 0));
       }
       case TxnOutcome.NodeResult(var node) -> {
-        json.writeFieldName("Node");
+        json.writeName("Node");
         CatalogJson.NODE.write(json, node);
       }
       case TxnOutcome.ServiceResult(var service) -> {
-        json.writeFieldName("Service");
+        json.writeName("Service");
         CatalogJson.STORED_SERVICE.write(json, service);
       }
       case TxnOutcome.CheckResult(var check) -> {
-        json.writeFieldName("Check");
+        json.writeName("Check");
         CatalogJson.STORED_CHECK.write(json, check);
       }
     }

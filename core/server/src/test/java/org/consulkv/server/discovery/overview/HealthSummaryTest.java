@@ -4,12 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +37,10 @@ import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class HealthSummaryTest {
   private final Store catalog = new Store();
@@ -137,12 +135,7 @@ class HealthSummaryTest {
   /// The summary with names in place of the positions of nodes, and its services by name.
   private JsonNode withoutHealthyNodes(Authorizer caller, boolean brief) {
     var summary = new HealthSummary(catalog.snapshot(), caller, catalog.digests(), brief);
-    ObjectNode json;
-    try {
-      json = (ObjectNode) new ObjectMapper().readTree(HealthSummary.JSON.bytes(summary));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var json = (ObjectNode) new ObjectMapper().readTree(HealthSummary.JSON.bytes(summary));
     JsonNode nodes = json.get("Nodes");
     JsonNode services = json.get("Services");
     ArrayNode failing = json.putArray("Nodes");
@@ -161,7 +154,7 @@ class HealthSummaryTest {
           names.add(node.get("Name"));
         }
       }
-      byName.set(service.get("Name").asText(), service);
+      byName.set(service.get("Name").asString(), service);
     }
     return json;
   }

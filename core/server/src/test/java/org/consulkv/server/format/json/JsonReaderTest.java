@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class JsonReaderTest {
   private static final String ALL_KINDS =
@@ -19,9 +19,21 @@ class JsonReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {ALL_KINDS, "null", "7", "\"text\"", "{} and more"})
+  @ValueSource(strings = {ALL_KINDS, "null", "7", "\"text\""})
   void buildsTheSameTreeAsJackson(String text) throws Exception {
     assertThat((Object) read(text)).isEqualTo(new ObjectMapper().readTree(text));
+  }
+
+  @Test
+  void ignoresTextAfterTheFirstValue() throws Exception {
+    assertThat(read("{} and more").toString()).isEqualTo("{}");
+  }
+
+  @Test
+  void refusesAWholeNumberThatNoDoubleCanHold() throws Exception {
+    JsonObject object = JsonObject.of(read("{\"a\":" + "9".repeat(400) + "}"));
+
+    assertThatThrownBy(() -> object.number("a")).isInstanceOf(JsonDecodeException.class);
   }
 
   @Test

@@ -1,9 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +36,10 @@ import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Access control: its API, and the calls with which an agent resolves a token for its own
 /// endpoints.
@@ -87,7 +87,8 @@ final class AclMethods {
   private static void addResolution(Methods methods) {
     methods
         .query("ACL.TokenRead", AclMethods::readToken)
-        .authenticatedBy(call -> call.head().path(isBySecret(call) ? "TokenID" : "Token").asText())
+        .authenticatedBy(
+            call -> call.head().path(isBySecret(call) ? "TokenID" : "Token").asString(""))
         .openIf(AclMethods::isBySecret);
     methods.query(
         "ACL.PolicyResolve",
@@ -111,11 +112,11 @@ final class AclMethods {
                         call.run(new PrefixRules.Get(call.agent().config().acl().tokenTtl())),
                         Json::value)
                     .thenApply(Answer::inline))
-        .authenticatedBy(call -> call.head().path("ACL").asText());
+        .authenticatedBy(call -> call.head().path("ACL").asString(""));
   }
 
   private static boolean isBySecret(Call call) {
-    return call.head().path("TokenIDType").asText().equals("secret");
+    return call.head().path("TokenIDType").asString("").equals("secret");
   }
 
   /// An unknown token is no failure. The agent decides on `SourceDatacenter` whether a local token
@@ -136,7 +137,7 @@ final class AclMethods {
                   call.text("Datacenter").isEmpty() ? call.sent.origin() : call.text("Datacenter"));
       if (answer.tree() instanceof ObjectNode found) {
         if (isBySecret(call)
-            && !found.path("Rules").asText().isEmpty()
+            && !found.path("Rules").asString("").isEmpty()
             && call.isAtLeast(NO_LEGACY_RULES)) {
           throw new ApiException(
               ErrorKind.FORBIDDEN,
@@ -145,7 +146,7 @@ final class AclMethods {
         }
         // The agent ignores the rules of a token from before Consul 1.4 unless it has a type.
         found.put("Type", found.has("Rules") ? "client" : "");
-        reply.put("Redacted", found.path("SecretID").asText().equals(Redaction.HIDDEN));
+        reply.put("Redacted", found.path("SecretID").asString("").equals(Redaction.HIDDEN));
         EXPANSION.stream().filter(found::has).forEach(name -> reply.set(name, found.remove(name)));
         reply.set("Token", found);
       }
@@ -224,7 +225,7 @@ final class AclMethods {
               return call.run(
                   call.flag("Create") || accessor.isMissingNode()
                       ? new TokenWrites.Create(token)
-                      : new TokenWrites.Update(TokenWrites.accessor(accessor.asText()), token),
+                      : new TokenWrites.Update(TokenWrites.accessor(accessor.asString("")), token),
                   AclJson.TOKEN::write);
             })
         .withBodies();
@@ -234,8 +235,8 @@ final class AclMethods {
           JsonNode token = call.field("ACLToken");
           return call.run(
               new TokenWrites.Clone(
-                  TokenWrites.accessor(token.path("AccessorID").asText()),
-                  token.path("Description").asText()),
+                  TokenWrites.accessor(token.path("AccessorID").asString("")),
+                  token.path("Description").asString("")),
               AclJson.TOKEN::write);
         });
     addDelete(methods, "Token", "token", TokenWrites.Delete::new);
@@ -399,7 +400,7 @@ final class AclMethods {
               LegacyTokens.Put put = call.decode(call.fields("ACL"), LegacyTokens.PUT::read);
               return switch (call.text("Op")) {
                 case "set" ->
-                    call.run(put).<JsonNode>thenApply(token -> TextNode.valueOf(token.secret()));
+                    call.run(put).<JsonNode>thenApply(token -> StringNode.valueOf(token.secret()));
                 case "delete" ->
                     call.run(new LegacyTokens.Delete(put.secret())).thenApply(Answer::nothing);
                 default -> throw call.unknown("Op");
@@ -433,7 +434,7 @@ final class AclMethods {
   }
 
   private static AclId id(JsonNode field, String kind) {
-    return AclJson.parseId(field.asText(), "failed acl " + kind + " lookup");
+    return AclJson.parseId(field.asString(""), "failed acl " + kind + " lookup");
   }
 
   /// The id in a field that selects from a list.

@@ -1,9 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +8,10 @@ import org.consulkv.interop.rpc.wire.WireEncoder;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 
 /// The result of an operation, as the material of a reply.
 ///

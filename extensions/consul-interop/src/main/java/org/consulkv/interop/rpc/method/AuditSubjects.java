@@ -1,9 +1,9 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Redaction;
+import tools.jackson.databind.JsonNode;
 
 /// Names the objects of a call for the audit log, as the path of an HTTP request does. An operation
 /// that names its own resources replaces them.
@@ -40,13 +40,14 @@ final class AuditSubjects {
       kind.stream()
           .skip(1)
           .map(request::at)
-          .filter(JsonNode::isTextual)
-          .forEach(name -> subjects.add(kind.getFirst() + ":" + name.asText()));
+          .filter(JsonNode::isString)
+          .forEach(name -> subjects.add(kind.getFirst() + ":" + name.asString("")));
     }
     // Users send secrets in place of accessors by mistake.
-    String accessor = request.path("TokenID").asText(request.at("/ACLToken/AccessorID").asText());
+    String accessor =
+        request.path("TokenID").asString(request.at("/ACLToken/AccessorID").asString(""));
     if (accessor.matches("\\p{XDigit}{8}-.{27,}")
-        && !request.path("TokenIDType").asText().equals("secret")) {
+        && !request.path("TokenIDType").asString("").equals("secret")) {
       subjects.add("token:" + accessor.substring(0, 9) + Redaction.HIDDEN);
     }
     return subjects;

@@ -1,6 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -60,6 +59,7 @@ import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.state.Indexed;
 import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// One call of a Consul agent, on its way through the gateway. Translations read its request, and
 /// run their operations with it.
@@ -125,7 +125,7 @@ final class Call extends CallRequest implements Admission {
     var event =
         new CallAudit.Call(
             method.name,
-            head.path("Op").asText(method.writes ? "write" : "read"),
+            head.path("Op").asString(method.writes ? "write" : "read"),
             sent.agent(),
             secret(),
             () -> AuditSubjects.of(head));
@@ -329,7 +329,7 @@ final class Call extends CallRequest implements Admission {
     if (blocks()) {
       options =
           options.blocking(
-              index.canConvertToLong() ? index.asLong() : Long.MAX_VALUE,
+              index.canConvertToLong() ? index.asLong(0) : Long.MAX_VALUE,
               Duration.ofNanos(methods.waits.nanos(maxWait())));
     }
     return options;
@@ -497,7 +497,7 @@ final class Call extends CallRequest implements Admission {
   /// The datacenter that the call is for.
   String datacenter() {
     String named =
-        sent.datacenter().isEmpty() ? head().path("Datacenter").asText() : sent.datacenter();
+        sent.datacenter().isEmpty() ? head().path("Datacenter").asString("") : sent.datacenter();
     return named.isEmpty() ? methods.datacenter : named;
   }
 

@@ -1,9 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BinaryNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +23,10 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BinaryNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The request of a [Call], which is decoded when it is first needed.
 ///
@@ -98,7 +98,7 @@ abstract class CallRequest {
 
   /// The requested wait of a blocking query; zero for the default.
   Duration maxWait() {
-    return Duration.ofNanos(head().path("MaxQueryTime").asLong());
+    return Duration.ofNanos(head().path("MaxQueryTime").asLong(0));
   }
 
   /// The scalar fields of the request, which are known before its caller is authenticated.
@@ -140,11 +140,11 @@ abstract class CallRequest {
   }
 
   String text(String name) {
-    return field(name).asText();
+    return field(name).asString("");
   }
 
   boolean flag(String name) {
-    return field(name).asBoolean();
+    return field(name).asBoolean(false);
   }
 
   /// A text that must not be empty.
@@ -153,10 +153,10 @@ abstract class CallRequest {
   }
 
   static String required(JsonNode field, String name) {
-    if (field.asText().isEmpty()) {
+    if (field.asString("").isEmpty()) {
       throw ApiException.refused(name + ": must not be empty");
     }
-    return field.asText();
+    return field.asString("");
   }
 
   <T> Filter<T> filter(Selectors<T> selectors) {
@@ -189,7 +189,7 @@ abstract class CallRequest {
 
   static List<String> texts(JsonNode list) {
     List<String> texts = new ArrayList<>();
-    list.forEach(each -> texts.add(each.asText()));
+    list.forEach(each -> texts.add(each.asString("")));
     return List.copyOf(texts);
   }
 

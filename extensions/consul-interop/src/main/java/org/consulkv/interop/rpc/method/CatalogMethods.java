@@ -1,7 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +42,8 @@ import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.telemetry.metrics.ServiceCounters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The catalog, health and coordinates.
 final class CatalogMethods {
@@ -139,7 +139,7 @@ final class CatalogMethods {
   /// An upstream that only a configuration entry has is not valid in the catalog.
   private static void removeCentralUpstreams(ObjectNode proxy, JsonNode sent) {
     for (int i = proxy.path("Upstreams").size() - 1; i >= 0; i--) {
-      if (sent.path("Upstreams").path(i).path("CentrallyConfigured").asBoolean()) {
+      if (sent.path("Upstreams").path(i).path("CentrallyConfigured").asBoolean(false)) {
         proxy.withArrayProperty("Upstreams").remove(i);
       }
     }
@@ -152,7 +152,7 @@ final class CatalogMethods {
       Proxy stored = call.decode(proxy, ProxyJson.PROXY::read);
       proxies.remember(
           call.text("Node"),
-          call.field("Service").path("ID").asText(),
+          call.field("Service").path("ID").asString(""),
           stored,
           JsonBody.print(sent).toUtf8());
     }
@@ -315,7 +315,7 @@ final class CatalogMethods {
   }
 
   private static <T> ListOptions<T> list(Call call, Filter<T> filter) {
-    String near = call.field("Source").path("Node").asText();
+    String near = call.field("Source").path("Node").asString("");
     return new ListOptions<>(nodeMeta(call), filter, near.equals("_agent") ? call.node("") : near);
   }
 
@@ -323,7 +323,7 @@ final class CatalogMethods {
     Map<String, String> meta = new LinkedHashMap<>();
     call.field("NodeMetaFilters")
         .properties()
-        .forEach(pair -> meta.put(pair.getKey(), pair.getValue().asText()));
+        .forEach(pair -> meta.put(pair.getKey(), pair.getValue().asString("")));
     return meta;
   }
 

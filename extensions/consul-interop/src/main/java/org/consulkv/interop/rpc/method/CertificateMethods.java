@@ -1,7 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.mesh.ca.CaConfiguration;
@@ -17,6 +15,8 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.state.connect.ServiceCa;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The certificate authority, and the methods that sign certificates for Consul's agents and their
 /// services.

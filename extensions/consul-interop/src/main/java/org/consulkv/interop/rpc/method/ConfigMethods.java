@@ -1,11 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,6 +29,11 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 
 /// Configuration entries. Their bodies are byte strings with further MessagePack values inside, and
 /// an entry of the kind `proxy-defaults` is in a byte string of its own.
@@ -63,7 +62,7 @@ final class ConfigMethods {
   private record Defaults(String service, List<String> upstreams, String mode, String gateway)
       implements Writer<List<ConfigEntry>> {
     @Override
-    public void write(JsonGenerator json, List<ConfigEntry> entries) throws IOException {
+    public void write(JsonGenerator json, List<ConfigEntry> entries) {
       Json.value(json, ProxyDefaults.of(entries).resolve(service, upstreams, mode, gateway));
     }
   }
@@ -147,7 +146,7 @@ final class ConfigMethods {
   }
 
   private static long index(Call call) {
-    return call.field("Entry").path("ModifyIndex").asLong();
+    return WireDecoder.bits(call.field("Entry").path("ModifyIndex"));
   }
 
   private static CompletableFuture<JsonNode> apply(Call call) {
@@ -218,14 +217,15 @@ final class ConfigMethods {
   /// the corresponding one.
   private static CompletableFuture<JsonNode> resolve(Call call) {
     List<String> upstreams = new ArrayList<>(Call.texts(call.field("Upstreams")));
-    call.field("UpstreamIDs").forEach(id -> upstreams.add(id.path("ID").asText()));
-    call.field(BY_SERVICE_NAME).forEach(it -> upstreams.add(it.at("/ServiceName/Name").asText()));
+    call.field("UpstreamIDs").forEach(id -> upstreams.add(id.path("ID").asString("")));
+    call.field(BY_SERVICE_NAME)
+        .forEach(it -> upstreams.add(it.at("/ServiceName/Name").asString("")));
     var defaults =
         new Defaults(
             call.required("Name"),
             List.copyOf(upstreams),
             call.text("Mode"),
-            call.field("MeshGateway").path("Mode").asText());
+            call.field("MeshGateway").path("Mode").asString(""));
     return call.read(
             new ProxyDefaultsRead.OfService(defaults.service(), defaults.upstreams()), defaults)
         .thenApply(answer -> resolved(call, answer));

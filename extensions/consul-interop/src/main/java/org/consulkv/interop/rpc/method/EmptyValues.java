@@ -2,7 +2,6 @@ package org.consulkv.interop.rpc.method;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.function.LongSupplier;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.limits.cache.BoundedCache;
@@ -12,6 +11,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import tools.jackson.databind.JsonNode;
 
 /// Remembers the values that Consul's agents registered as empty and that the state stores as nil:
 /// localities, and the arguments of a check. An agent that reads back nil registers again at every
@@ -47,14 +47,14 @@ final class EmptyValues {
 
   /// Takes the values from a decoded request of `Catalog.Register` that was accepted.
   void remember(JsonNode request) {
-    String node = request.path("Node").asText();
+    String node = request.path("Node").asString("");
     if (!request.has("SkipNodeUpdate")) {
       remember(new Key(Field.NODE_LOCALITY, node, ""), request.path("Locality"));
     }
     if (request.has("Service")) {
       JsonNode service = request.path("Service");
       remember(
-          new Key(Field.SERVICE_LOCALITY, node, service.path("ID").asText()),
+          new Key(Field.SERVICE_LOCALITY, node, service.path("ID").asString("")),
           service.path("Locality"));
     }
     if (request.has("Check")) {
@@ -65,13 +65,13 @@ final class EmptyValues {
 
   private void rememberCheck(String node, JsonNode check) {
     remember(
-        new Key(Field.SCRIPT_ARGS, node, check.path("CheckID").asText()),
+        new Key(Field.SCRIPT_ARGS, node, check.path("CheckID").asString("")),
         check.path("Definition").path("ScriptArgs"));
   }
 
   private void remember(Key key, JsonNode value) {
     long bytes = ENTRY_BYTES + 2L * (key.node.length() + key.id.length());
-    if (!value.isContainerNode() || !value.isEmpty()) {
+    if (!value.isContainer() || !value.isEmpty()) {
       empty.remove(key);
     } else if (empty.fits(bytes)) {
       empty.put(key, true, bytes);

@@ -1,13 +1,13 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.mesh.configentry.EmptyRead;
 import org.consulkv.server.format.json.JsonType.Writer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Empty answers for the features that consul-kv excludes and every proxy watches: cluster peering,
 /// external destinations and virtual addresses. A refusal would make the agent change its server
@@ -27,7 +27,7 @@ final class ExcludedFeatures {
     add(methods, "Internal.ExportedPeeredServices", reply -> reply.putObject("Services"));
     methods.query(
         "Catalog.VirtualIPForService",
-        call -> call.readNow(new EmptyRead.Open(), NIL).thenApply(_ -> TextNode.valueOf("")));
+        call -> call.readNow(new EmptyRead.Open(), NIL).thenApply(_ -> StringNode.valueOf("")));
     methods.query(PEERING_READ, ExcludedFeatures::peering);
   }
 

@@ -1,11 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +31,12 @@ import org.consulkv.state.session.Session;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.SampleMetric;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Keys, transactions and sessions.
 final class KvMethods {
@@ -107,9 +107,9 @@ final class KvMethods {
     JsonNode entry = call.field("DirEnt");
     Key key = key(entry.path("Key"));
     Bytes value = Call.bytes(entry.path("Value"));
-    long flags = entry.path("Flags").asLong();
-    long index = entry.path("ModifyIndex").asLong();
-    String session = entry.path("Session").asText();
+    long flags = WireDecoder.bits(entry.path("Flags"));
+    long index = WireDecoder.bits(entry.path("ModifyIndex"));
+    String session = entry.path("Session").asString("");
     KvWrites.requireSize(key, value, maxValueBytes);
     return switch (call.text("Op")) {
       case "set" -> put(call, new KvCommand.Set(key, value, flags));
@@ -202,7 +202,7 @@ final class KvMethods {
                 withoutDefaults(session),
                 fields -> SessionJson.REQUEST.readOver(NewSession.of(call.node("")), fields));
         yield call.run(new SessionOperations.Create(wanted))
-            .thenApply(id -> TextNode.valueOf(id.text()));
+            .thenApply(id -> StringNode.valueOf(id.text()));
       }
       case "destroy" ->
           call.run(new SessionOperations.Destroy(Call.required(session.path("ID"), "Session.ID")))
@@ -218,7 +218,7 @@ final class KvMethods {
       session.set("NodeChecks", session.remove("Checks"));
     }
     session.set("NodeChecks", session.get("NodeChecks"));
-    return session.put("LockDelay", session.path("LockDelay").asLong() + "ns");
+    return session.put("LockDelay", session.path("LockDelay").asLong(0) + "ns");
   }
 
   /// A missing session is no failure.

@@ -1,8 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +37,9 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.catalog.Service;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Intentions and discovery chains, and the lists from which an agent configures gateways and
 /// answers its web interface.
@@ -88,12 +88,13 @@ final class MeshMethods {
     JsonNode id = body.path("ID");
     if (call.text("Op").equals("create")) {
       return call.run(new IntentionWrites.Create(IntentionBody.toCreate(call.document(body))))
-          .thenApply(TextNode::valueOf);
+          .thenApply(StringNode::valueOf);
     }
     Action<Void> write =
         switch (call.text("Op")) {
           case "update" ->
-              new IntentionWrites.Update(id.asText(), IntentionBody.toUpdate(call.document(body)));
+              new IntentionWrites.Update(
+                  id.asString(""), IntentionBody.toUpdate(call.document(body)));
           case "upsert" ->
               new IntentionWrites.Put(
                   end(body, "Source"),
@@ -102,7 +103,7 @@ final class MeshMethods {
           case "delete" ->
               id.isMissingNode()
                   ? new IntentionWrites.Delete(end(body, "Source"), end(body, "Destination"))
-                  : new IntentionWrites.DeleteById(id.asText());
+                  : new IntentionWrites.DeleteById(id.asString(""));
           default -> throw call.unknown("Op");
         };
     return call.run(write).thenApply(_ -> id);
@@ -115,7 +116,7 @@ final class MeshMethods {
   }
 
   private static String qualified(JsonNode namespace, JsonNode name) {
-    return (namespace.isMissingNode() ? "" : namespace.asText() + "/") + name.asText();
+    return (namespace.isMissingNode() ? "" : namespace.asString("") + "/") + name.asString("");
   }
 
   private static CompletableFuture<ObjectNode> intention(Call call) {
@@ -135,7 +136,7 @@ final class MeshMethods {
 
   /// The read returns a map by name, and the agent expects a list in the order of its request.
   private static CompletableFuture<ObjectNode> match(Call call) {
-    String by = call.field("Match").path("Type").asText();
+    String by = call.field("Match").path("Type").asString("");
     JsonNode entries = call.field("Match").path("Entries");
     if (!by.equals("source") && !by.equals("destination")) {
       throw ApiException.refused("Type: must be source or destination");
@@ -162,7 +163,7 @@ final class MeshMethods {
 
   private static CompletableFuture<JsonNode> check(Call call) {
     JsonNode ends = call.field("Check");
-    IntentionBody.requireSourceType(ends.path("SourceType").asText("consul"));
+    IntentionBody.requireSourceType(ends.path("SourceType").asString("consul"));
     var check =
         new IntentionReads.Check(end(ends, "Source"), end(ends, "Destination"), byDefault(call));
     return call.readNow(check, JsonTypes.FLAG.inside("Allowed")::write).thenApply(Answer::value);
@@ -188,7 +189,7 @@ final class MeshMethods {
         new ChainRead(
             new ChainCompiler.Request(
                 call.required("Name"),
-                call.field("EvaluateInDatacenter").asText(own),
+                call.field("EvaluateInDatacenter").asString(own),
                 own,
                 overrides,
                 partitioned ? Form.PARTITIONED : Form.CLASSIC));

@@ -1,6 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,6 +12,7 @@ import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.server.engine.operation.Placement;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// One method of Consul's protocol: its translation to operations, and the facts that the gateway
 /// needs before a request is decoded.
@@ -49,7 +49,7 @@ final class Method {
   long bodyBytes = REQUEST_BYTES;
   long requestBytes = REQUEST_BYTES;
   CallerRole role = CallerRole.AGENT;
-  Function<Call, String> secret = call -> call.head().path("Token").asText();
+  Function<Call, String> secret = call -> call.head().path("Token").asString("");
   Predicate<Call> ignoresToken = _ -> false;
   Consumer<Call> onArrival = _ -> {};
   @Nullable Consumer<Call> onSuccess;

@@ -1,7 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -24,6 +22,8 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.JsonTypes;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Status, events, the keyring, Raft and autopilot.
 final class OperatorMethods {
@@ -80,7 +80,7 @@ final class OperatorMethods {
         unknown.check(WireDecoder.decode(Shapes.of("Event"), Call.bytes(call.field("Payload"))));
     UUID id;
     try {
-      id = UUID.fromString(sent.path("ID").asText());
+      id = UUID.fromString(sent.path("ID").asString(""));
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "the ID of the event is not a UUID", e);
     }
@@ -89,9 +89,9 @@ final class OperatorMethods {
             id,
             call.required("Name"),
             Call.bytes(sent.path("p")),
-            sent.path("nf").asText(),
-            sent.path("sf").asText(),
-            sent.path("tf").asText(),
+            sent.path("nf").asString(""),
+            sent.path("sf").asString(""),
+            sent.path("tf").asString(""),
             0);
     return call.follow(call.agent().events().fire(event))
         .thenApply(_ -> Answer.meta(1, Answer.CURRENT));
@@ -112,7 +112,7 @@ final class OperatorMethods {
         new KeyringRequest(
             action,
             lists ? "" : call.required("Key"),
-            Math.clamp(call.field("RelayFactor").asLong(), -1, Integer.MAX_VALUE),
+            Math.clamp(WireDecoder.bits(call.field("RelayFactor")), -1, Integer.MAX_VALUE),
             call.flag("LocalOnly"),
             call.secret());
     return call.answer(call.agent().keyrings().runOrFail(request), KeyringReport.JSON.list()::write)
@@ -136,7 +136,7 @@ final class OperatorMethods {
   private static JsonNode withLastIndexes(JsonNode configuration, ClusterHealth health) {
     for (JsonNode peer : configuration.path("Servers")) {
       health.servers().stream()
-          .filter(server -> server.id().equals(peer.path("ID").asText()))
+          .filter(server -> server.id().equals(peer.path("ID").asString("")))
           .forEach(server -> ((ObjectNode) peer).put("LastIndex", server.lastIndex()));
     }
     return configuration;
@@ -145,7 +145,7 @@ final class OperatorMethods {
   private static CompletableFuture<JsonNode> configure(Call call) {
     OptionalLong expectedIndex =
         call.flag("CAS")
-            ? OptionalLong.of(call.field("Config").path("ModifyIndex").asLong())
+            ? OptionalLong.of(WireDecoder.bits(call.field("Config").path("ModifyIndex")))
             : OptionalLong.empty();
     var config = call.decode(call.fields("Config"), AutopilotJson.CONFIG::read);
     return call.run(
@@ -154,7 +154,7 @@ final class OperatorMethods {
 
   private static JsonNode health(JsonNode health) {
     for (JsonNode server : health.path("Servers")) {
-      int status = SERF_STATES.indexOf(server.path("SerfStatus").asText());
+      int status = SERF_STATES.indexOf(server.path("SerfStatus").asString(""));
       ((ObjectNode) server).put("SerfStatus", Math.max(0, status));
     }
     return health;

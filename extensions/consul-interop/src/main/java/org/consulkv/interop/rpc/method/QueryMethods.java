@@ -1,8 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.discovery.catalog.InstanceJson;
@@ -15,6 +12,9 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.state.query.PreparedQuery;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Prepared queries.
 final class QueryMethods {
@@ -63,14 +63,14 @@ final class QueryMethods {
       case "create" ->
           call.run(
                   new QueryOperations.Create(
-                      id.asText(), call.decode(fields, QueryJson.QUERY::read)))
-              .thenApply(created -> TextNode.valueOf(created.text()));
+                      id.asString(""), call.decode(fields, QueryJson.QUERY::read)))
+              .thenApply(created -> StringNode.valueOf(created.text()));
       case "update" ->
           call.run(
                   new QueryOperations.Update(
-                      id.asText(), call.decode(fields, QueryJson.QUERY::read)))
+                      id.asString(""), call.decode(fields, QueryJson.QUERY::read)))
               .thenApply(_ -> id);
-      case "delete" -> call.run(new QueryOperations.Delete(id.asText())).thenApply(_ -> id);
+      case "delete" -> call.run(new QueryOperations.Delete(id.asString(""))).thenApply(_ -> id);
       default -> throw call.unknown("Op");
     };
   }
@@ -95,11 +95,11 @@ final class QueryMethods {
     JsonNode source = call.field("Source");
     var options =
         new ExecuteOptions(
-            Math.clamp(call.field("Limit").asLong(), Integer.MIN_VALUE, Integer.MAX_VALUE),
+            Math.clamp(call.field("Limit").asLong(0), Integer.MIN_VALUE, Integer.MAX_VALUE),
             call.flag("Connect"),
-            call.node(call.field("Agent").path("Node").asText()),
-            source.path("Node").asText(),
-            source.path("Ip").asText(call.sent.agent().ip()));
+            call.node(call.field("Agent").path("Node").asString("")),
+            source.path("Node").asString(""),
+            source.path("Ip").asString(call.sent.agent().ip()));
     return call.answer(
             call.run(new QueryOperations.Execute(name(call), options))
                 .thenApply(found -> found.orElseThrow(QueryMethods::notFound)),

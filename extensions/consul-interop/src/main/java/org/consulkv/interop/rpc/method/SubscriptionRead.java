@@ -1,13 +1,10 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.catalog.MeshSubject;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
@@ -17,6 +14,9 @@ import org.consulkv.server.engine.view.Position;
 import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.POJONode;
 
 /// The read of a subscription: the changes of a service's view since the [Position] in the request.
 /// It is a method so that it is forwarded to other datacenters like the others.
@@ -38,9 +38,9 @@ final class SubscriptionRead {
         call.flag("Connect") ? new MeshSubject(service) : new ServiceSubject(service);
     var sent =
         new Position(
-            call.field("Timeline").asLong(),
-            call.field("Permissions").asLong(),
-            call.field("Index").asLong());
+            WireDecoder.bits(call.field("Timeline")),
+            WireDecoder.bits(call.field("Permissions")),
+            WireDecoder.bits(call.field("Index")));
     return call.readPart(
             new CurrentView<>(subject),
             view -> {
@@ -60,26 +60,25 @@ final class SubscriptionRead {
     return view.changesSince(base).isPresent() ? base : Position.NONE;
   }
 
-  private static void write(JsonGenerator json, View<Health> view, Position base)
-      throws IOException {
+  private static void write(JsonGenerator json, View<Health> view, Position base) {
     Optional<Changes<Health>> known = view.changesSince(base);
     Changes<Health> changes = known.orElseGet(() -> new Changes<>(view.rows(), List.of()));
     json.writeStartArray();
     json.writeStartObject();
-    json.writeNumberField("Timeline", view.position().timeline());
-    json.writeNumberField("Permissions", view.position().permissions());
-    json.writeNumberField("Index", view.index());
-    json.writeBooleanField("Whole", known.isEmpty());
+    json.writeNumberProperty("Timeline", view.position().timeline());
+    json.writeNumberProperty("Permissions", view.position().permissions());
+    json.writeNumberProperty("Index", view.index());
+    json.writeBooleanProperty("Whole", known.isEmpty());
     json.writeEndObject();
     for (Bytes id : changes.removed()) {
       json.writeStartObject();
-      json.writeBinaryField("Id", id.shared());
+      json.writeBinaryProperty("Id", id.shared());
       json.writeEndObject();
     }
     for (Health instance : changes.changed()) {
       json.writeStartObject();
-      json.writeBinaryField("Id", view.subject().id(instance).shared());
-      json.writeFieldName("Instance");
+      json.writeBinaryProperty("Id", view.subject().id(instance).shared());
+      json.writeName("Instance");
       InstanceJson.HEALTH.write(json, instance);
       json.writeEndObject();
     }

@@ -1,6 +1,5 @@
 package org.consulkv.interop.rpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import org.consulkv.server.format.translation.DroppedFields;
 import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Applies [DroppedFields] to the fields that a request has and its method does not. A field that
 /// the table lacks too is logged once.
@@ -59,7 +59,7 @@ final class UnknownFields {
             } else {
               decide(path, field.getKey());
             }
-          } else if (field.getValue().isContainerNode()) {
+          } else if (field.getValue().isContainer()) {
             visit(known, field.getValue(), path + field.getKey() + ".");
           }
         }
@@ -68,7 +68,7 @@ final class UnknownFields {
   }
 
   private static boolean namesTheDefault(Map.Entry<String, JsonNode> field) {
-    return field.getValue().asText().equals("default")
+    return field.getValue().asString("").equals("default")
         && DroppedFields.fromConsul(field.getKey()).equals(Optional.of(Verdict.ONLY_DEFAULT));
   }
 

@@ -2,8 +2,6 @@ package org.consulkv.interop.rpc.method;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
@@ -13,6 +11,8 @@ import org.consulkv.interop.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.format.json.JsonType.Writer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `Operator.Usage`. With `Global`, it makes the same call to each other datacenter in turn, so
 /// that each checks the caller's token. Only the read of this datacenter can block.

@@ -1,12 +1,13 @@
 package org.consulkv.interop.rpc.subscribe;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.state.codec.MessageWriter;
+import tools.jackson.databind.JsonNode;
 
 /// Converts an instance from the JSON of `/v1/health/service` to Consul's protobuf message. As in
 /// Consul, empty scalars are left out, and empty messages are not.
@@ -47,7 +48,7 @@ final class InstanceMessage {
     }
   }
 
-  private static final Type TEXT = (out, number, value) -> out.text(number, value.asText());
+  private static final Type TEXT = (out, number, value) -> out.text(number, value.asString(""));
   private static final Type STRUCT = Message.EMPTY.with(1, "", map(InstanceMessage::anyValue));
   private static final Type LIST = Message.EMPTY.with(1, "", list(InstanceMessage::anyValue));
   private static final Type INDEXES = Message.EMPTY.with(1, "CreateIndex").with(2, "ModifyIndex");
@@ -201,12 +202,14 @@ final class InstanceMessage {
   }
 
   private static void scalar(MessageWriter out, int number, JsonNode value) {
-    if (value.isTextual()) {
-      if (!value.asText().isEmpty()) {
-        out.text(number, value.asText());
+    if (value.isString()) {
+      if (!value.asString("").isEmpty()) {
+        out.text(number, value.asString(""));
       }
-    } else if (value.asLong() != 0) {
-      out.number(number, value.asLong()); // true is 1
+    } else if (value.booleanValue(false)) {
+      out.flag(number, true);
+    } else if (WireDecoder.bits(value) != 0) {
+      out.number(number, WireDecoder.bits(value));
     }
   }
 
@@ -235,7 +238,8 @@ final class InstanceMessage {
 
   /// Writes a `google.protobuf.Duration`, whose parts have the same sign.
   private static void duration(MessageWriter out, int number, JsonNode value) {
-    long nanos = value.isTextual() ? GoDuration.parse(value.asText()).toNanos() : value.asLong();
+    long nanos =
+        value.isString() ? GoDuration.parse(value.asString("")).toNanos() : value.asLong(0);
     long second = Duration.ofSeconds(1).toNanos();
     int start = out.begin(number);
     if (nanos / second != 0) {
@@ -251,9 +255,9 @@ final class InstanceMessage {
   private static void anyValue(MessageWriter out, int number, JsonNode value) {
     int start = out.begin(number);
     switch (value.getNodeType()) {
-      case NUMBER -> out.real(2, value.asDouble());
-      case STRING -> out.text(3, value.asText());
-      case BOOLEAN -> out.flag(4, value.asBoolean());
+      case NUMBER -> out.real(2, value.numberValue().doubleValue());
+      case STRING -> out.text(3, value.asString(""));
+      case BOOLEAN -> out.flag(4, value.asBoolean(false));
       case OBJECT -> STRUCT.write(out, 5, value);
       case ARRAY -> LIST.write(out, 6, value);
       default -> out.number(1, 0);

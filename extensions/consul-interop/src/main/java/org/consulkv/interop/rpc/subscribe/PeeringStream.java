@@ -122,7 +122,8 @@ final class PeeringStream extends GrpcStream {
       return;
     }
     var message = new MessageWriter();
-    message.number(isForBundles ? 1 : 2, WireDecoder.decode(Shape.Scalar.UINT, reply).asLong());
+    message.number(
+        isForBundles ? 1 : 2, WireDecoder.bits(WireDecoder.decode(Shape.Scalar.UINT, reply)));
     byte[] body = message.toByteArray();
     ByteBuffer framed = ByteBuffer.allocate(View.PREFIX_BYTES + body.length);
     beginResponse();

@@ -1,11 +1,6 @@
 package org.consulkv.interop.rpc.subscribe;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,12 +13,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.interop.rpc.wire.WireEncoder;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.view.Position;
 import org.consulkv.state.codec.MessageWriter;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /// The instances of a service at one index, and the events that describe them, in gRPC's framing.
 /// Each sequence of events is encoded once, for all subscribers.
@@ -53,7 +54,8 @@ final class View {
     static Instance of(JsonNode json) {
       return new Instance(
           List.of(
-              json.path("Node").path("Node").asText(), json.path("Service").path("ID").asText()),
+              json.path("Node").path("Node").asString(""),
+              json.path("Service").path("ID").asString("")),
           InstanceMessage.whole(json),
           InstanceMessage.removed(json));
     }
@@ -79,7 +81,7 @@ final class View {
     try (MappingIterator<JsonNode> all = INSTANCES.readValues(reply.shared())) {
       JsonNode head = all.nextValue();
       position = positionOf(head);
-      View previous = head.path("Whole").asBoolean() ? null : Objects.requireNonNull(base);
+      View previous = head.path("Whole").asBoolean(false) ? null : Objects.requireNonNull(base);
       if (previous != null) {
         instances.putAll(previous.instances);
       }
@@ -94,7 +96,7 @@ final class View {
       if (previous != null) {
         changes.put(previous, encodeChanges(previous, touched));
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw malformed(e);
     }
     bytes = instances.values().stream().mapToLong(Instance::bytes).sum();
@@ -107,19 +109,19 @@ final class View {
   static Position positionOf(Bytes reply) {
     try (MappingIterator<JsonNode> all = INSTANCES.readValues(reply.shared())) {
       return positionOf(all.nextValue());
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw malformed(e);
     }
   }
 
   private static Position positionOf(JsonNode head) {
     return new Position(
-        head.path("Timeline").asLong(),
-        head.path("Permissions").asLong(),
-        head.path("Index").asLong());
+        WireDecoder.bits(head.path("Timeline")),
+        WireDecoder.bits(head.path("Permissions")),
+        WireDecoder.bits(head.path("Index")));
   }
 
-  private static RpcException malformed(IOException cause) {
+  private static RpcException malformed(JacksonException cause) {
     return new RpcException(
         RpcException.Reason.LOST, "malformed answer to the read of a subscription", cause);
   }

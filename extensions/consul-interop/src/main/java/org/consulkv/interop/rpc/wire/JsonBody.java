@@ -1,10 +1,5 @@
 package org.consulkv.interop.rpc.wire;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +15,13 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.databind.JsonNode;
 
 /// The JSON of a result, which is encoded once for all replies that contain it.
 ///
@@ -30,7 +32,8 @@ public final class JsonBody {
   /// Results have no limits on the length of their texts.
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .recyclerPool(JsonRecyclerPools.threadLocalPool())
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxStringLength(Integer.MAX_VALUE)
@@ -57,7 +60,7 @@ public final class JsonBody {
         Json.bytes(
             false,
             out -> {
-              try (JsonParser in = tree.traverse()) {
+              try (JsonParser in = tree.traverse(ObjectReadContext.empty())) {
                 JsonToken _ = in.nextToken();
                 out.copyCurrentStructure(in);
               }
@@ -134,11 +137,7 @@ public final class JsonBody {
   }
 
   JsonParser parser() {
-    try {
-      return JSON.createParser(json.shared());
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read JSON from memory", e);
-    }
+    return JSON.createParser(ObjectReadContext.empty(), json.shared());
   }
 
   /// Encodes each value of an object, or of a list under its position.

@@ -1,11 +1,5 @@
 package org.consulkv.interop.rpc.wire;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +13,12 @@ import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.consulkv.server.security.acl.PolicyTemplate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Applies [DroppedFields] to the fields of an answer that the shape of its reply lacks.
 ///
@@ -36,7 +36,7 @@ final class ReplyLosses {
   /// Skips the current value. A field that the table lacks is one that the method does not return.
   ///
   /// @throws RpcException if the reply must not be sent without it
-  static void drop(String name, JsonParser json) throws IOException {
+  static void drop(String name, JsonParser json) {
     if (DroppedFields.toConsul(name).orElse(Verdict.HARMLESS) == Verdict.HARMLESS) {
       json.skipChildren();
     } else if (skipToValue(json)) {
@@ -58,13 +58,13 @@ final class ReplyLosses {
 
   /// Reads a permission of an intention. If the agent would miss a condition, the result denies all
   /// requests that the permission could match. Omitting it instead would lose a denial.
-  static JsonNode permission(JsonParser json) throws IOException {
+  static JsonNode permission(JsonParser json) {
     JsonNode permission = tree(json);
     if (permission.at("/HTTP/Header") instanceof ArrayNode headers) {
       for (int i = headers.size() - 1; i >= 0; i--) {
         if (headers.get(i) instanceof ObjectNode header && losesCondition(header)) {
           ((ObjectNode) permission).put("Action", "deny");
-          if (header.path("Invert").asBoolean()) {
+          if (header.path("Invert").asBoolean(false)) {
             headers.remove(i);
           } else {
             header.retain("Name").put("Present", true);
@@ -79,9 +79,11 @@ final class ReplyLosses {
   /// lacks, and on missing variables. Only an imported snapshot can contain the latter.
   static boolean omits(Shape.Struct struct, JsonNode element) {
     return struct.values().entrySet().stream()
-            .anyMatch(field -> !field.getValue().contains(element.path(field.getKey()).asText()))
-        || PolicyTemplate.find(element.path("TemplateName").asText())
-            .filter(template -> !template.accepts(element.at("/TemplateVariables/Name").asText()))
+            .anyMatch(
+                field -> !field.getValue().contains(element.path(field.getKey()).asString("")))
+        || PolicyTemplate.find(element.path("TemplateName").asString(""))
+            .filter(
+                template -> !template.accepts(element.at("/TemplateVariables/Name").asString("")))
             .isPresent();
   }
 
@@ -91,7 +93,7 @@ final class ReplyLosses {
         .tree();
   }
 
-  private static boolean losesCondition(ObjectNode header) throws IOException {
+  private static boolean losesCondition(ObjectNode header) {
     for (Map.Entry<String, JsonNode> field : header.properties()) {
       if (DroppedFields.toConsul(field.getKey()).equals(Optional.of(Verdict.DENY))
           && hasValue(field.getValue())) {
@@ -107,22 +109,22 @@ final class ReplyLosses {
     return false;
   }
 
-  private static boolean hasValue(JsonNode field) throws IOException {
-    try (JsonParser json = field.traverse()) {
+  private static boolean hasValue(JsonNode field) {
+    try (JsonParser json = field.traverse(ObjectReadContext.empty())) {
       JsonToken _ = json.nextToken();
       return skipToValue(json);
     }
   }
 
   /// Advances to the first scalar in the current value that is not zero, or else to its end.
-  private static boolean skipToValue(JsonParser json) throws IOException {
+  private static boolean skipToValue(JsonParser json) {
     int depth = 0;
     do {
       JsonToken token = json.currentToken();
       boolean found =
           switch (token) {
             case VALUE_TRUE, VALUE_EMBEDDED_OBJECT -> true;
-            case VALUE_STRING -> json.getTextLength() > 0;
+            case VALUE_STRING -> json.getStringLength() > 0;
             default -> token.isNumeric() && json.getDoubleValue() != 0;
           };
       if (found) {

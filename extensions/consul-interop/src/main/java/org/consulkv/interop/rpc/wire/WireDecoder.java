@@ -9,11 +9,6 @@ import static org.consulkv.interop.rpc.wire.Shape.Scalar.STR;
 import static org.consulkv.interop.rpc.wire.Shape.Scalar.TIME;
 import static org.consulkv.interop.rpc.wire.Shape.Scalar.UINT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BinaryNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
@@ -34,6 +29,11 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BinaryNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Converts the MessagePack of a request to the tree that the mappings of the server read. Times
 /// become RFC 3339.
@@ -173,9 +173,9 @@ public final class WireDecoder {
     size[0] +=
         value instanceof BinaryNode binary
             ? binary.binaryValue().length * 4L / 3
-            : value.isTextual() ? value.textValue().length() : 1;
+            : value.isString() ? value.stringValue().length() : 1;
     size[1]++;
-    value.fieldNames().forEachRemaining(name -> size[0] += name.length());
+    value.propertyNames().forEach(name -> size[0] += name.length());
     value.forEach(each -> measure(each, size));
   }
 
@@ -226,11 +226,17 @@ public final class WireDecoder {
       case Shape.Scalar scalar when scalar == BYTES -> node.isNull();
       case Shape.Scalar _ ->
           node.isNull()
-              || (node.isTextual() && node.textValue().isEmpty())
+              || (node.isString() && node.stringValue().isEmpty())
               || (node.isBoolean() && !node.booleanValue())
               || (node.isNumber() && node.doubleValue() == 0);
       case null, default -> node.isNull();
     };
+  }
+
+  /// The 64 bits of a signed or unsigned number; 0 for other values. [JsonNode#asLong] refuses an
+  /// unsigned number from 2^63.
+  public static long bits(JsonNode node) {
+    return node.isNumber() ? node.numberValue().longValue() : 0;
   }
 
   /// Whether a value of [MsgReader] is the zero value of its type.
@@ -249,7 +255,7 @@ public final class WireDecoder {
     return switch (value) {
       case MsgMap _ when shape == ANY -> convert(new Shape.MapOf(ANY), name, value);
       case List<?> _ when shape == ANY -> convert(new Shape.ListOf(ANY), name, value);
-      case Bytes text when shape == STR || shape == ANY -> NODES.textNode(text.toUtf8());
+      case Bytes text when shape == STR || shape == ANY -> NODES.stringNode(text.toUtf8());
       case Bytes bytes when shape == BYTES -> NODES.binaryNode(bytes.shared());
       case Bytes time when shape == TIME -> time(name, time);
       case Boolean flag when shape == BOOL || shape == ANY -> NODES.booleanNode(flag);
@@ -279,7 +285,7 @@ public final class WireDecoder {
           WireEncoder.ZERO_TIME.plusSeconds(time.getLong(1)).plusNanos(time.getInt(9));
       return instant.equals(WireEncoder.ZERO_TIME)
           ? NODES.nullNode()
-          : NODES.textNode(instant.toString());
+          : NODES.stringNode(instant.toString());
     } catch (DateTimeException | ArithmeticException _) {
       throw wrongType(name);
     }

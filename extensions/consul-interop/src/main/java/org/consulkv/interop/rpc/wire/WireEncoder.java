@@ -9,10 +9,6 @@ import static org.consulkv.interop.rpc.wire.Shape.Scalar.STR;
 import static org.consulkv.interop.rpc.wire.Shape.Scalar.TIME;
 import static org.consulkv.interop.rpc.wire.Shape.Scalar.UINT;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -28,6 +24,11 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.JsonNode;
 
 /// Converts JSON to the MessagePack of a reply, without building a tree of it. A reply has exactly
 /// the fields of its shape: those that the JSON lacks get their zero values. A `null` stays nil,
@@ -67,7 +68,7 @@ public final class WireEncoder {
 
   /// @throws RpcException if the value does not have the shape
   public static Bytes encode(Shape shape, JsonNode value) {
-    return encode(shape, value.traverse());
+    return encode(shape, value.traverse(ObjectReadContext.empty()));
   }
 
   static Bytes encode(Shape shape, JsonParser json) {
@@ -76,7 +77,7 @@ public final class WireEncoder {
       JsonToken _ = json.nextToken();
       encoder.value(shape, json);
       return encoder.out.toBytes();
-    } catch (IOException | IllegalArgumentException | DateTimeException e) {
+    } catch (JacksonException | IllegalArgumentException | DateTimeException e) {
       throw misfit(e);
     }
   }
@@ -94,7 +95,7 @@ public final class WireEncoder {
         parts.put(name, encoder.out.toBytes());
       }
       return parts;
-    } catch (IOException | IllegalArgumentException | DateTimeException e) {
+    } catch (JacksonException | IllegalArgumentException | DateTimeException e) {
       throw misfit(e);
     }
   }
@@ -103,7 +104,7 @@ public final class WireEncoder {
     return new RpcException(Reason.REFUSED, "the answer does not fit the method", cause);
   }
 
-  private void value(Shape shape, JsonParser json) throws IOException {
+  private void value(Shape shape, JsonParser json) {
     if (out.length() > MAX_BYTES) {
       throw tooLong();
     }
@@ -118,7 +119,7 @@ public final class WireEncoder {
       switch (shape) {
         case Shape.Nilable(Shape inner) -> value(inner, json);
         case Shape.Struct struct when struct.equals(ReplyLosses.PERMISSION) -> {
-          try (JsonParser safe = ReplyLosses.permission(json).traverse()) {
+          try (JsonParser safe = ReplyLosses.permission(json).traverse(ObjectReadContext.empty())) {
             JsonToken _ = safe.nextToken();
             struct(struct, safe);
           }
@@ -131,7 +132,7 @@ public final class WireEncoder {
     }
   }
 
-  private void struct(Shape.Struct struct, JsonParser json) throws IOException {
+  private void struct(Shape.Struct struct, JsonParser json) {
     out.map(struct.fields().size());
     Set<String> written = new HashSet<>();
     fields(struct, json, written);
@@ -145,10 +146,9 @@ public final class WireEncoder {
         });
   }
 
-  private void fields(Shape.Struct struct, JsonParser json, Set<String> written)
-      throws IOException {
+  private void fields(Shape.Struct struct, JsonParser json, Set<String> written) {
     require(json.currentToken() == JsonToken.START_OBJECT);
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken _ = json.nextToken();
       Shape shape = struct.fields().get(name);
       if (name.equals(INLINE) && json.getEmbeddedObject() instanceof JsonBody body) {
@@ -167,11 +167,11 @@ public final class WireEncoder {
     }
   }
 
-  private void map(Shape element, JsonParser json) throws IOException {
+  private void map(Shape element, JsonParser json) {
     require(json.currentToken() == JsonToken.START_OBJECT);
     int start = out.length();
     int count = 0;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken _ = json.nextToken();
       out.text(name);
       value(element, json);
@@ -180,7 +180,7 @@ public final class WireEncoder {
     out.insert(start, new MsgWriter().map(count).toBytes());
   }
 
-  private void list(Shape element, JsonParser json) throws IOException {
+  private void list(Shape element, JsonParser json) {
     require(json.currentToken() == JsonToken.START_ARRAY);
     int start = out.length();
     int count = 0;
@@ -199,19 +199,19 @@ public final class WireEncoder {
     out.insert(start, new MsgWriter().array(count).toBytes());
   }
 
-  private void scalar(Shape.Scalar shape, JsonParser json) throws IOException {
+  private void scalar(Shape.Scalar shape, JsonParser json) {
     JsonToken token = json.currentToken();
     require(shape == ANY || token.isScalarValue());
     switch (shape) {
-      case STR -> out.text(json.getText());
+      case STR -> out.text(json.getString());
       case BYTES -> out.raw(Bytes.owning(json.getBinaryValue()));
       case BOOL -> out.bool(json.getBooleanValue());
       case INT -> out.integer(json.getLongValue());
       case UINT -> out.unsigned(json.getNumberValue().longValue());
       case F32 -> single(json.getFloatValue());
       case F64 -> out.real(json.getDoubleValue());
-      case DUR -> out.integer(token.isNumeric() ? json.getLongValue() : nanos(json.getText()));
-      case TIME -> time(Instant.parse(json.getText()));
+      case DUR -> out.integer(token.isNumeric() ? json.getLongValue() : nanos(json.getString()));
+      case TIME -> time(Instant.parse(json.getString()));
       case ANY -> {
         switch (token) {
           case START_OBJECT -> map(ANY, json);
@@ -267,9 +267,9 @@ public final class WireEncoder {
                 .array()));
   }
 
-  private static void require(boolean fits) throws IOException {
+  private static void require(boolean fits) {
     if (!fits) {
-      throw new IOException("a value has another type than its shape");
+      throw new IllegalArgumentException("a value has another type than its shape");
     }
   }
 }

@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -37,6 +35,8 @@ import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// First bytes and snapshots, on a real port.
 class ConsulProtocolTest {
@@ -193,7 +193,7 @@ class ConsulProtocolTest {
   }
 
   private static Bytes hex(JsonNode recorded, String field) {
-    return Bytes.owning(HexFormat.of().parseHex(recorded.required(field).asText()));
+    return Bytes.owning(HexFormat.of().parseHex(recorded.required(field).asString()));
   }
 
   private void assertRefused(Socket socket) throws IOException {

@@ -3,12 +3,12 @@ package org.consulkv.interop.rpc.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.ConsulRelease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 class ReplyLossesTest {
   private static JsonBody json(String text) {
@@ -57,7 +57,7 @@ class ReplyLossesTest {
     Bytes sent = body.encoded(Shapes.of("Intention", ConsulRelease.parse(release).orElseThrow()));
 
     JsonNode first = WireDecoder.decode(all, sent).at("/Permissions/0");
-    assertThat(first.path("Action").asText()).isEqualTo(action);
+    assertThat(first.path("Action").asString()).isEqualTo(action);
     assertThat(first.at("/HTTP/Header/0").has("Contains")).isEqualTo(action.equals("allow"));
   }
 

@@ -1,6 +1,5 @@
 package org.consulkv.simulator.workload.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -22,6 +21,7 @@ import org.consulkv.simulator.workload.Workload;
 import org.consulkv.testkit.discovery.DiscoveryContract;
 import org.consulkv.testkit.discovery.DiscoveryContract.Reporter;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Backends that start, die, drain and reconnect, in every kind of [Registration]. Each agent is
 /// asked for the passing instances every second, and its answers are judged by the contract of
@@ -150,7 +150,7 @@ public final class Discovery implements Workload {
   private static int port(JsonNode row) {
     return row.has("Value")
         ? Integer.parseInt(
-            Bytes.owning(Base64.getDecoder().decode(row.get("Value").asText())).toUtf8())
+            Bytes.owning(Base64.getDecoder().decode(row.get("Value").asString())).toUtf8())
         : row.at("/Service/Port").asInt();
   }
 

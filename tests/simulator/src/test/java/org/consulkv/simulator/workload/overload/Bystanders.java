@@ -201,7 +201,7 @@ final class Bystanders {
     String body =
         "{\"Node\": \"bystanders\", \"NodeChecks\": [], \"TTL\": \"%ds\"}"
             .formatted(ttl.toSeconds());
-    String session = put(holder, "/v1/session/create", body).json().path("ID").asText();
+    String session = put(holder, "/v1/session/create", body).json().path("ID").asString();
     put(holder, lockOf(holder) + "?acquire=" + session, "");
     return session;
   }

@@ -71,7 +71,7 @@ public record Possession(Request take, Request giveUp, String read, String mark)
       }
       case LOCK -> {
         Request create = Request.put("/v1/session/create", "{" + NODE + ", \"NodeChecks\": []}");
-        String session = owner.require(create).json().path("ID").asText();
+        String session = owner.require(create).json().path("ID").asString();
         String key = "/v1/kv/bystander/" + name;
         yield new Possession(
             Request.put(key + "?acquire=" + session, ""),

@@ -228,7 +228,7 @@ public final class Storm implements Workload {
     Set<String> stored = new HashSet<>();
     Reply listed = operator.retry(Request.get("/v1/kv/storm/?keys&consistent"));
     if (listed.status() != 404) {
-      listed.json().forEach(key -> stored.add(key.asText()));
+      listed.json().forEach(key -> stored.add(key.asString()));
     }
     for (Write write : writes) {
       Reply reply = write.reply();

@@ -245,7 +245,7 @@ final class Team {
                     "{\"TTL\": \"60s\", \"NodeChecks\": [], \"LockDelay\": \"0s\"}"))
             .text();
     if (session.contains("\"ID\"")) {
-      String id = Reply.json(session).path("ID").asText();
+      String id = Reply.json(session).path("ID").asString();
       String name = random.pick(List.of(".lock", Settings.FILE));
       announce("takes a lock on " + name);
       operator.send(

@@ -1,9 +1,5 @@
 package org.consulkv.simulator.workload.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -22,6 +18,10 @@ import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Callers that follow the activity log, in pages or as a stream, while checks change. Each must
 /// get every row once and in order, also across a restore. It may miss a row only if the log has
@@ -191,7 +191,7 @@ public final class ActivityWatches implements Workload {
     }
 
     private void handle(JsonNode event) {
-      switch (event.path("Type").asText()) {
+      switch (event.path("Type").asString()) {
         case "activity" -> row(event.path("Row"));
         case "gap" -> gap();
         case "heartbeat" -> skipTo(event.path("ID").asLong());
@@ -214,9 +214,9 @@ public final class ActivityWatches implements Workload {
           row != null
               && isSelected(row)
               && row.index() == received.path("Index").asLong()
-              && row.transition().to().equals(received.path("To").asText()),
+              && row.transition().to().equals(received.path("To").asString()),
           "gets " + received + " for " + row);
-      if (position > 0 && received.path("Kind").asText().equals("restore")) {
+      if (position > 0 && received.path("Kind").asString().equals("restore")) {
         caller.world().reached(Situation.ACTIVITY_FOLLOWED_ACROSS_RESTORE);
       }
       skipTo(id - 1);

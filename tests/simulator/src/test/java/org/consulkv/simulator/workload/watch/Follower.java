@@ -1,6 +1,5 @@
 package org.consulkv.simulator.workload.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.consulkv.simulator.machine.SimulationRandom;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.simulator.workload.Callers;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A client that repeats one request in a [WatchLoop]: a read, a blocking query or a stream. After
 /// a failure, it may move to another agent. Its subclass interprets and judges the responses.

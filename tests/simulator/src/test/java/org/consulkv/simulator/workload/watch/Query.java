@@ -1,6 +1,5 @@
 package org.consulkv.simulator.workload.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -16,6 +15,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
+import tools.jackson.databind.JsonNode;
 
 /// A read that can be watched. It describes the rows of a reply, and computes those that a state
 /// has for a token.
@@ -114,7 +114,8 @@ sealed interface Query {
     @Override
     public Map.Entry<String, String> row(JsonNode element) {
       KeyValue entry = KeyValue.of(element);
-      return row(element.path("Key").asText(element.asText()), entry.value(), entry.modifyIndex());
+      return row(
+          element.path("Key").asString(element.asString()), entry.value(), entry.modifyIndex());
     }
 
     private Map.Entry<String, String> row(String key, String value, long modifyIndex) {
@@ -150,8 +151,8 @@ sealed interface Query {
     @Override
     public Map.Entry<String, String> row(JsonNode element) {
       return Map.entry(
-          element.path("CheckID").asText(),
-          element.path("Status").asText() + " " + element.path("Output").asText());
+          element.path("CheckID").asString(),
+          element.path("Status").asString() + " " + element.path("Output").asString());
     }
   }
 
@@ -218,7 +219,7 @@ sealed interface Query {
 
     private static String texts(JsonNode object, String separator, String... pointers) {
       return Stream.of(pointers)
-          .map(pointer -> object.at(pointer).asText())
+          .map(pointer -> object.at(pointer).asString())
           .collect(Collectors.joining(separator));
     }
 

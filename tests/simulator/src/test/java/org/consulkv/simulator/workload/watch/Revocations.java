@@ -2,7 +2,6 @@ package org.consulkv.simulator.workload.watch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +32,7 @@ import org.consulkv.state.acl.Policy;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// Tokens that an administrator narrows, widens and deletes while callers read and write with them.
 /// `docs/reference/security.md` says when that takes effect:
@@ -131,7 +131,7 @@ public final class Revocations implements Workload {
             .require(Request.put("/v1/acl/policy", policy(allRules().getFirst())))
             .json()
             .path("ID")
-            .asText();
+            .asString();
     tokens.add(createToken(operator));
     List<Query> queries =
         Stream.generate(() -> data.anyQuery(random)).limit(random.between(1, 4)).toList();

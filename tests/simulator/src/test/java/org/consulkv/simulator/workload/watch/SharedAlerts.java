@@ -2,7 +2,6 @@ package org.consulkv.simulator.workload.watch;
 
 import static java.util.stream.Collectors.toSet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.consulkv.simulator.workload.Callers;
 import org.consulkv.simulator.workload.Workload;
 import org.consulkv.simulator.workload.watch.AlertReceiver.Mode;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The servers share a watch of all failures, while checks fail and the receiver vanishes,
 /// throttles or refuses. Each failure in the activity log must arrive, and first arrivals must be
@@ -138,21 +138,21 @@ public final class SharedAlerts implements Workload {
     long lastRestore =
         log.path("Rows")
             .valueStream()
-            .filter(row -> row.path("Kind").asText().equals("restore"))
+            .filter(row -> row.path("Kind").asString().equals("restore"))
             .mapToLong(row -> row.path("ID").asLong())
             .max()
             .orElse(0);
     List<Long> expected =
         log.path("Rows")
             .valueStream()
-            .filter(row -> row.path("Failure").asBoolean() && row.path("Key").asText().isEmpty())
+            .filter(row -> row.path("Failure").asBoolean() && row.path("Key").asString().isEmpty())
             .map(row -> row.path("ID").asLong())
             .toList();
     Set<String> blocked =
         log.path("Rows")
             .valueStream()
-            .filter(row -> row.path("Reason").asText().contains(AlertReceiver.BLOCKED_TEXT))
-            .map(row -> row.path("ID").asText())
+            .filter(row -> row.path("Reason").asString().contains(AlertReceiver.BLOCKED_TEXT))
+            .map(row -> row.path("ID").asString())
             .collect(toSet());
     // With a short max_age, rows are evicted even while the sender catches up.
     Supplier<List<Long>> missing =

@@ -1,7 +1,5 @@
 package org.consulkv.simulator.workload.watch;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -12,6 +10,8 @@ import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.machine.SimulationRandom;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.state.catalog.Check;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A few keys and services, and the caller that changes them. Their nodes have no agents, so that
 /// only this caller decides their health. Most writes have a value of their own.

@@ -1,6 +1,5 @@
 package org.consulkv.simulator.workload.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -26,6 +25,7 @@ import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.workload.Caller;
 import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Watches one query with one token, and judges what it receives against the committed states.
 ///
@@ -270,9 +270,9 @@ final class Watcher extends Follower {
   }
 
   private void handle(JsonNode event) {
-    lastId = event.path("ID").asText(lastId);
+    lastId = event.path("ID").asString(lastId);
     long eventIndex = event.path("Index").asLong();
-    switch (event.path("Type").asText()) {
+    switch (event.path("Type").asString()) {
       case "result" -> judge(query.parse(event.path("Result")), eventIndex, false);
       case "reset" -> reset();
       case "put", "delete" -> change(event, eventIndex);
@@ -307,10 +307,10 @@ final class Watcher extends Follower {
     boolean isKey = event.has("Key");
     String name =
         isKey
-            ? event.path("Key").asText()
-            : event.path("Node").asText() + "/" + event.path("ServiceID").asText();
+            ? event.path("Key").asString()
+            : event.path("Node").asString() + "/" + event.path("ServiceID").asString();
     String previous =
-        event.path("Type").asText().equals("put")
+        event.path("Type").asString().equals("put")
             ? copy.put(name, query.row(isKey ? event : event.path("Instance")).getValue())
             : copy.remove(name);
     if (!isSynced) {
