@@ -39,7 +39,8 @@ final class DemoSettings {
   private final Output output;
   private volatile boolean hasWorkers = true;
   private volatile Publication published =
-      Publication.of(PREFIX, UUID.randomUUID().toString(), true, new Revision("", 0), Waves.NONE);
+      Publication.of(PREFIX, UUID.randomUUID().toString(), true, Revision.NONE, Waves.NONE)
+          .proving(Revision.NONE);
 
   /// @param registration must not have been sent yet
   DemoSettings(Transport client, ServiceRegistration registration, Output output) {
@@ -77,6 +78,7 @@ final class DemoSettings {
   private void loadInTurn(FolderWatch.Keys keys) {
     String running = published.loaded().version();
     try {
+      prove(); // this change may have interrupted the bake time of the last one
       if (running.equals(keys.revision().version())) {
         publish(published.keeping(keys.revision()).claiming(""));
       } else if (running.isEmpty() || keys.isUrgent()) {
@@ -90,8 +92,17 @@ final class DemoSettings {
           case Turn.Halt halt -> publish(published.stopping(halt.stop()));
         }
       }
+      prove();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // a newer change replaces this one
+    }
+  }
+
+  /// Opens the next wave if the value works.
+  private void prove() throws InterruptedException {
+    if (hasWorkers && published.isOnProbation()) {
+      client.clock().pause(published.wave() == Waves.NONE ? Duration.ZERO : BAKE);
+      publish(published.proving(published.loaded()));
     }
   }
 

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /// How far the present files of a folder have come, as its readers in one service publish it.
 ///
 /// @param readers instances that publish the folder; at least one
-/// @param folderIndex its present index. A reader of 2.2 does not say to which cluster its indexes
-///   belong, but a higher one cannot be of this cluster.
+/// @param folderIndex its present index. A higher one that a reader publishes is of another
+///   cluster.
 public record FolderRollout(String prefix, List<Instance> readers, long folderIndex) {
 
   /// Why the readers do not load the present files.
@@ -86,21 +86,16 @@ public record FolderRollout(String prefix, List<Instance> readers, long folderIn
         && refusal.revision().equals(newest)
         && !published.loaded().version().equals(newest.version())) {
       String reason = reader.name() + " has refused it: " + refusal.reason();
-      return Stream.of(new Halt(reason, true, mayRetry(newest)));
+      return Stream.of(new Halt(reason, true, mayRetry()));
     }
     return stop != null && stop.index() == newest.index()
-        ? Stream.of(new Halt(stop.reason(), stop.isFailure(), mayRetry(newest)))
+        ? Stream.of(new Halt(stop.reason(), stop.isFailure(), mayRetry()))
         : Stream.empty();
   }
 
-  /// The Java libraries know no retry. And while a reader of 2.2 fails with the files, any write
-  /// makes another one load them.
-  private boolean mayRetry(Revision newest) {
-    return publications().anyMatch(it -> !it.process().isEmpty())
-        && readers.stream()
-            .filter(it -> it.state() == Instance.State.FAILING)
-            .flatMap(it -> Stream.ofNullable(it.publication()))
-            .noneMatch(it -> it.proven() == null && it.loaded().version().equals(newest.version()));
+  /// The Java libraries know no retry.
+  private boolean mayRetry() {
+    return publications().anyMatch(it -> !it.process().isEmpty());
   }
 
   private Stream<Publication> publications() {

@@ -28,9 +28,13 @@ record Peer(Instance instance, Publication published) {
     return published.wave() != Waves.NONE;
   }
 
-  /// False for a reader of 2.2, which neither proves nor withdraws what it loads.
+  /// False for the Java libraries, which neither take turns nor prove what they load.
   boolean judgesItself() {
     return published.proven() != null;
+  }
+
+  boolean hasProven(Revision revision) {
+    return judgesItself() && runs(revision) && !published.isOnProbation();
   }
 
   boolean hasFault() {

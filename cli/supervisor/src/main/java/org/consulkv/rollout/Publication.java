@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param wave that in which it has loaded it, or [Waves#NONE]
 /// @param refusal the last one since it has loaded something
 /// @param stop why it does not load the newest revision, although that is not refused here
-/// @param proven its last proven files; null for readers of 2.2 and the Spring starter
+/// @param proven its last proven files; null for the Java libraries
 /// @param alsoRefused its earlier refusals, and those that it has adopted from its peers
 /// @param fault a local problem that keeps it from loading and is no refusal; empty without one
 /// @param cluster the cluster and restore to which its indexes belong; empty if that is unknown
@@ -61,16 +61,10 @@ public record Publication(
 
   /// The end of a rollout before the wave of this instance.
   ///
-  /// @param version that of the revision; empty from a reader of 2.2
+  /// @param version that of the revision
   /// @param index that of the revision
   /// @param isFailure false if an earlier instance has merely disappeared
-  public record Stop(String version, long index, String reason, boolean isFailure) {
-
-    /// A stop that names no version.
-    public Stop(long index, String reason, boolean isFailure) {
-      this("", index, reason, isFailure);
-    }
-  }
+  public record Stop(String version, long index, String reason, boolean isFailure) {}
 
   /// Returns the first publication of an instance that reads one folder.
   public static Publication of(

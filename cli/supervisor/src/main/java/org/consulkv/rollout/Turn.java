@@ -2,14 +2,10 @@ package org.consulkv.rollout;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.rollout.Instance.State;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread.
 public final class Turn {
 
-  /// How long, beyond the bake time, it waits for a peer that may never act: a reader of 2.2 that
-  /// waits by its own rules, one with a fault, and one on probation in maintenance.
+  /// How long, beyond the bake time, it waits for a peer that may never act: one with a fault, and
+  /// one on probation in maintenance.
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Comparator<Peer> ORDER =
@@ -67,11 +63,8 @@ public final class Turn {
   private final Revision change;
   private final long filesIndex;
   private final Revision retry;
-  private final Duration bake;
-  private final Duration patience;
 
-  /// Since when each peer that does not judge itself serves with the change.
-  private final Map<String, Long> servingSinceNanos = new HashMap<>();
+  private final Duration patience;
 
   /// The wave that was open in the last list; [Waves#NONE] without one.
   private int wave = Waves.NONE;
@@ -97,14 +90,13 @@ public final class Turn {
     this.own = own;
     this.change = change;
     this.retry = retry;
-    this.bake = bake;
+
     patience = bake.plus(PATIENCE);
   }
 
-  /// Records that the list could not be read. What happened meanwhile is unknown, so all times
-  /// start again.
+  /// Records that the list could not be read. What happened meanwhile is unknown, so the patience
+  /// starts again.
   public void loseSight() {
-    servingSinceNanos.clear();
     wave = Waves.NONE;
   }
 
@@ -148,8 +140,8 @@ public final class Turn {
       return refusal.get();
     }
     List<Peer> others = peers.stream().filter(it -> !it.equals(self)).toList();
-    timeServing(others, nowNanos);
-    long proofs = count(others, it -> vouches(it, nowNanos));
+
+    long proofs = count(others, this::vouches);
     int open = Waves.after(proofs, peers.size());
     if (open != wave) {
       wave = open;
@@ -218,27 +210,24 @@ public final class Turn {
     return isRefused ? Optional.of(halt("an instance has refused it before")) : Optional.empty();
   }
 
-  /// An instance that judges itself will refuse the change, recover or be removed, so the others
-  /// wait. For one that does not, they stop, also if only another has seen its failure.
+  /// An instance that fails with the change will refuse it, recover or be removed, so the others
+  /// wait. They stop if a peer has stopped because of a failure.
   private Optional<Decision> failure(List<Peer> others, long proofs) {
-    List<Peer> tried =
-        others.stream().filter(it -> it.runs(change) && it.hasLoadedInWave()).toList();
-    boolean needsWitness = tried.stream().anyMatch(it -> !it.judgesItself());
     for (Peer peer : others) {
       Publication.Stop stop = peer.published().stop();
       if (stop != null
           && stop.isFailure()
           && stop.index() == change.index()
-          && (needsWitness || stop.version().equals(change.version()))) {
+          && stop.version().equals(change.version())) {
         return Optional.of(halt(stop.reason()));
       }
     }
-    List<Peer> failing = tried.stream().filter(it -> it.is(State.FAILING)).toList();
-    return first(failing, it -> !it.judgesItself())
-        .<Decision>map(it -> halt(it.name() + " fails: " + it.instance().problem()))
-        .or(() ->
-            first(failing, it -> it.published().isOnProbation() || failing.size() >= proofs)
-                .map(it -> new Wait(Quoting.printable(it.name()) + " fails with it", null)));
+    List<Peer> failing =
+        others.stream()
+            .filter(it -> it.runs(change) && it.hasLoadedInWave() && it.is(State.FAILING))
+            .toList();
+    return first(failing, it -> it.published().isOnProbation() || failing.size() >= proofs)
+        .map(it -> new Wait(Quoting.printable(it.name()) + " fails with it", null));
   }
 
   /// Finds an instance that is the canary already, for this version or another. Several that are
@@ -324,7 +313,7 @@ public final class Turn {
       } else if (isBefore(peer, self) && lacksChange(peer) && !peer.is(State.FAILING)) {
         if (peer.hasFault() && passes > 0) {
           passes--;
-        } else if (peer.judgesItself() || timesOutOfPatience(nowNanos) == 0) {
+        } else {
           ahead.add(peer);
         }
       }
@@ -345,8 +334,6 @@ public final class Turn {
     if (peer.is(State.FAILING)
         || (peer.is(State.MAINTENANCE) && timesOutOfPatience(nowNanos) > 0)) {
       return false;
-    } else if (!peer.judgesItself()) {
-      return peer.runs(change) && peer.hasLoadedInWave() && !hasProven(peer, nowNanos);
     }
     return peer.published().isOnProbation()
         && (peer.hasLoadedInWave()
@@ -354,32 +341,11 @@ public final class Turn {
   }
 
   /// A proof from before a retry does not count, so that one canary tries the version again.
-  private boolean vouches(Peer peer, long nowNanos) {
+  private boolean vouches(Peer peer) {
     boolean isCurrent =
         !retry.version().equals(change.version())
             || (peer.hasLoadedInWave() && peer.published().loaded().index() >= retry.index());
-    return isCurrent && !peer.is(State.FAILING) && hasProven(peer, nowNanos);
-  }
-
-  private boolean hasProven(Peer peer, long nowNanos) {
-    if (peer.judgesItself()) {
-      return peer.runs(change) && !peer.published().isOnProbation();
-    }
-    Long sinceNanos = servingSinceNanos.get(peer.name());
-    return sinceNanos != null && !bake.minusNanos(nowNanos - sinceNanos).isPositive();
-  }
-
-  private void timeServing(List<Peer> others, long nowNanos) {
-    Map<String, Long> before = HashTables.copyOf(servingSinceNanos);
-    servingSinceNanos.clear();
-    for (Peer peer : others) {
-      if (!peer.judgesItself()
-          && peer.published().takesTurns()
-          && peer.runs(change)
-          && peer.serves()) {
-        servingSinceNanos.put(peer.name(), before.getOrDefault(peer.name(), nowNanos));
-      }
-    }
+    return isCurrent && !peer.is(State.FAILING) && peer.hasProven(change);
   }
 
   private long timesOutOfPatience(long nowNanos) {
@@ -387,11 +353,8 @@ public final class Turn {
   }
 
   private Wait waitFor(Peer peer, String predicate, long nowNanos) {
-    List<Duration> timers = new ArrayList<>();
-    timers.add(patience.minusNanos((nowNanos - waveSinceNanos) % patience.toNanos()));
-    servingSinceNanos.values().forEach(since -> timers.add(bake.minusNanos(nowNanos - since)));
-    timers.removeIf(timer -> !timer.isPositive());
-    return new Wait(Quoting.printable(peer.name()) + " " + predicate, Collections.min(timers));
+    Duration remaining = patience.minusNanos((nowNanos - waveSinceNanos) % patience.toNanos());
+    return new Wait(Quoting.printable(peer.name()) + " " + predicate, remaining);
   }
 
   private Halt halt(String reason) {

@@ -107,16 +107,6 @@ class BakeTest {
   }
 
   @Test
-  void retriesNothingWhileAnOldReaderFailsWithTheFiles() {
-    Instance stopped =
-        reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
-    assertThat(rollout(reader("a", FAILING, NEW), stopped).halt())
-        .contains(new FolderRollout.Halt("fails", true, false));
-    assertThat(rollout(reader("a", PASSING, refused(OLD, WRITE)), stopped).halt())
-        .hasValueSatisfying(it -> assertThat(it.mayRetry()).isTrue());
-  }
-
-  @Test
   void failsIfAServingReaderCannotLoadTheWrite() {
     Instance full = reader("a", PASSING, OLD.faulting("disk full"));
     assertThat(see(after(full), full))
@@ -173,8 +163,10 @@ class BakeTest {
   @Test
   void failsIfTheRolloutStops() {
     Bake bake = after(reader("a", PASSING, OLD));
-    Instance lost = reader("a", PASSING, OLD.stopping(new Publication.Stop(WRITE, "gone", false)));
-    Instance hurt = reader("b", PASSING, OLD.stopping(new Publication.Stop(WRITE, "fails", true)));
+    Instance lost =
+        reader("a", PASSING, OLD.stopping(new Publication.Stop("new", WRITE, "gone", false)));
+    Instance hurt =
+        reader("b", PASSING, OLD.stopping(new Publication.Stop("new", WRITE, "fails", true)));
     assertThat(see(bake, lost)).isEqualTo(new Bake.Failed("The rollout has stopped: gone"));
     assertThat(see(bake, hurt)).isEqualTo(new Bake.Failed("The rollout has stopped: fails"));
   }

@@ -18,49 +18,35 @@ class TurnTest {
   private static final Revision CHANGE = new Revision("b", 2);
   private static final Duration BAKE = Duration.ofNanos(10);
 
-  private final Turn second = new Turn(old(2), CHANGE, BAKE);
+  private final Turn second = new Turn(proven(2), CHANGE, BAKE);
 
   @Test
-  void theBakeTimeStartsAgainAfterTheClusterWasLost() {
-    List<Instance> list = list(State.PASSING, old(1).loading(CHANGE, Waves.CANARY));
+  void thePatienceStartsAgainAfterTheClusterWasLost() {
+    List<Instance> list = list(State.MAINTENANCE, proven(1).loading(CHANGE, Waves.CANARY));
+    long patience = Turn.PATIENCE.plus(BAKE).toNanos();
     assertThat(second.observe(list, 0)).isInstanceOf(Turn.Wait.class);
 
     second.loseSight();
 
-    assertThat(second.observe(list, 10)).isInstanceOf(Turn.Wait.class);
-    assertThat(afterClaim(second, list, 20)).isEqualTo(new Turn.Go(Waves.QUARTER));
+    assertThat(second.observe(list, patience)).isInstanceOf(Turn.Wait.class);
+    assertThat(afterClaim(second, list, 2 * patience)).isEqualTo(new Turn.Go(Waves.CANARY));
   }
 
   @Test
   void anInstanceThatFailedBeforeGatesNothingEvenIfItWasFirstSeenRestarting() {
-    assertThat(second.observe(list(State.STARTING, old(1)), 0)).isInstanceOf(Turn.Wait.class);
+    assertThat(second.observe(list(State.STARTING, proven(1)), 0)).isInstanceOf(Turn.Wait.class);
 
-    assertThat(afterClaim(second, list(State.FAILING, old(1).loading(CHANGE, Waves.NONE)), 1))
+    assertThat(afterClaim(second, list(State.FAILING, proven(1).loading(CHANGE, Waves.NONE)), 1))
         .isEqualTo(new Turn.Go(Waves.CANARY));
   }
 
   @Test
   void theNextInstanceReplacesACanaryThatHasDisappeared() {
-    var stop = new Publication.Stop(CHANGE.index(), "web0 has disappeared", false);
+    var stop =
+        new Publication.Stop(CHANGE.version(), CHANGE.index(), "web0 has disappeared", false);
 
-    assertThat(afterClaim(second, list(State.PASSING, old(1).stopping(stop)), 0))
+    assertThat(afterClaim(second, list(State.PASSING, proven(1).stopping(stop)), 0))
         .isEqualTo(new Turn.Go(Waves.CANARY));
-  }
-
-  @Test
-  void stopsWhenACanaryFailsThatDoesNotHealItself() {
-    assertThat(second.observe(list(State.FAILING, old(1).loading(CHANGE, Waves.CANARY)), 0))
-        .isInstanceOf(Turn.Halt.class);
-  }
-
-  @Test
-  void passesAnOldReaderThatDoesNotTakeItsTurn() {
-    List<Instance> list = list(State.PASSING, old(1));
-    Duration patience = Turn.PATIENCE.plus(BAKE);
-
-    assertThat(second.observe(list, 0))
-        .isEqualTo(new Turn.Wait("web1 on node has not proven it yet", patience));
-    assertThat(afterClaim(second, list, patience.toNanos())).isEqualTo(new Turn.Go(Waves.CANARY));
   }
 
   @Test
@@ -185,7 +171,7 @@ class TurnTest {
     for (String output : List.of("", GraceOutput.of("connection refused"))) {
       var turn = new Turn(proven(2), CHANGE, BAKE);
       List<Instance> list = List.of(canary, withCriticalProbe(proven(2), output));
-      Instance newcomer = withCriticalProbe(old(2).proving(Revision.NONE), output);
+      Instance newcomer = withCriticalProbe(proven(2).proving(Revision.NONE), output);
 
       assertThat(turn.observe(List.of(canary, newcomer), 0)).isInstanceOf(Turn.Wait.class);
       assertThat(turn.observe(list, 0)).isInstanceOf(Turn.Wait.class);
@@ -214,7 +200,8 @@ class TurnTest {
 
   @Test
   void namesTheInstanceForWhichItWaits() {
-    assertThat(second.observe(list(State.PASSING, old(1)), 0).toString()).contains("web1 on node");
+    assertThat(second.observe(list(State.PASSING, proven(1)), 0).toString())
+        .contains("web1 on node");
   }
 
   @Test
@@ -243,7 +230,7 @@ class TurnTest {
   }
 
   private static List<Instance> list(State stateOfFirst, Publication first) {
-    return List.of(instance(1, stateOfFirst, first), instance(2, State.PASSING, old(2)));
+    return List.of(instance(1, stateOfFirst, first), instance(2, State.PASSING, proven(2)));
   }
 
   private static Instance instance(int number, State state, Publication published) {
@@ -294,11 +281,6 @@ class TurnTest {
   }
 
   private static Publication proven(int process) {
-    return old(process).proving(OLD);
-  }
-
-  /// A reader of 2.2, which publishes no proof.
-  private static Publication old(int process) {
-    return Publication.of("config/", "p" + process, true, OLD, Waves.NONE);
+    return Publication.of("config/", "p" + process, true, OLD, Waves.NONE).proving(OLD);
   }
 }

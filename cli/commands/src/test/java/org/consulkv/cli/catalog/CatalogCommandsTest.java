@@ -41,7 +41,7 @@ class CatalogCommandsTest {
   void showsVersionsRefusalsAndAStoppedRollout() {
     var running = Publication.of("app/", "p", true, new Revision("aaa", 5), 0);
     var refusal = new Publication.Refusal(new Revision("bbb", 9), 1, "line 3:\n\u001b[2Jbad");
-    var stop = new Publication.Stop(9, "w1 has refused it", true);
+    var stop = new Publication.Stop("bbb", 9, "w1 has refused it", true);
     List<JsonObject> instances =
         List.of(
             instance("w1", running.refusing(refusal).toNotes()),
