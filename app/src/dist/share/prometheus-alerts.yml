@@ -184,7 +184,7 @@ groups:
 
       # The rules for services, nodes and keys use the server with the latest data among those that report them. So they
       # continue without a leader, and ignore a server that is cut off. The servers themselves have the rules above.
-      # An outage continues the alert after the last instance or key is removed. Servers of 2.1 do not report outages.
+      # An outage continues the alert after the last instance or key is removed.
       - alert: ConsulServiceDown
         expr: |
           max by (job, service) (

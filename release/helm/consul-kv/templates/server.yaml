@@ -13,9 +13,6 @@
 {{- fail (printf "server.replicas: %d of %d servers are no majority, so the cluster would stop. See \"Change the number of servers\" in docs/guides/kubernetes.md" $replicas (int .spec.replicas)) }}
 {{- end }}
 {{- $config := dig "spec" "template" "metadata" "annotations" "consul-kv/00-chart.hcl" "" . }}
-{{- if not $config }}
-{{- fail "the servers were installed by a chart before 2.1. Upgrade to chart 2.1 first" }}
-{{- end }}
 {{- range $key, $value := pick $.Values "datacenter" "domain" }}
 {{- $line := regexFind (printf "(?m)^%s += .*$" $key) $config }}
 {{- if and $line (not (hasSuffix (quote $value) $line)) }}

@@ -66,20 +66,6 @@ class BehindBalancerTest {
   }
 
   @Test
-  void aNameIsRefusedWhileTheBalancerMayChooseAServerThatIgnoresIt() throws IOException {
-    try (var agent = new TestAgent("agentless { enabled = true }");
-        var balancer = balancer(agent)) {
-      String name = "-node=" + agent.agent.config().node().name();
-      agent.lowerStateVersion();
-      assertThat(through(balancer, agent, "services register -agentless=false -name=a " + name))
-          .startsWith("1 ")
-          .contains("own address");
-      assertThat(agent.consul("services", "register", "-agentless=false", "-name=a", name))
-          .startsWith("Registered");
-    }
-  }
-
-  @Test
   void maintListsAgentlessInstancesAndNoRandomServer() throws IOException {
     try (var agent = new TestAgent("agentless { enabled = true }");
         var balancer = balancer(agent)) {

@@ -11,8 +11,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A sync or a rollback destroys nothing that its caller has not named: all keys, a lock, a TTL.
 @ProcessTier
@@ -71,10 +69,8 @@ class KvLossesTest {
     assertThat(agent.consul("kv", "get", key)).isEqualTo("2\n");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aLockEndsOnlyOnRequest(boolean beforeFinalize) {
-    lowerIf(beforeFinalize);
+  @Test
+  void aLockEndsOnlyOnRequest() {
     String at = "-at=" + index();
     String session = lock("app/leader");
     assertThat(sync("-prune", files.toString(), "app/"))
@@ -139,22 +135,8 @@ class KvLossesTest {
   }
 
   @Test
-  void aSyncThatWouldDropATtlWaitsForTheUpgrade() {
-    agent.lowerStateVersion();
-    agent.put("/v1/kv/app/color?ttl=1h", "red");
-    assertThat(sync(files.toString(), "app/")).startsWith("1 ").contains("upgrade finalize");
-    assertThat(agent.consul("kv", "get", "app/color")).isEqualTo("red\n");
-  }
-
-  @Test
   void aRollbackThatChangesNothingIsNoSuccess() {
     assertThat(agent.consul("kv", "rollback", "-at=now", "misspelt")).startsWith("No changes");
-  }
-
-  private void lowerIf(boolean beforeFinalize) {
-    if (beforeFinalize) {
-      agent.lowerStateVersion();
-    }
   }
 
   private String sync(String... words) {

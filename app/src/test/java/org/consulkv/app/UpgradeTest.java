@@ -47,7 +47,7 @@ class UpgradeTest {
 
       assertThat(upgrade(client, "status", "")).contains("403");
       assertThat(upgrade(client, "status", READER))
-          .startsWith("State version: 4")
+          .startsWith("State version: 5")
           .containsPattern("s1 +\\S+ +version " + LATEST)
           .contains("run \"consul operator upgrade finalize\"");
       assertThat(client.get("/v1/internal/doctor?token=root")).contains("upgrade-not-finalized");
@@ -58,7 +58,7 @@ class UpgradeTest {
       }
 
       assertThat(upgrade(client, "finalize", WRITER))
-          .startsWith("Finalized the upgrade: raised the state version from 4 to " + LATEST)
+          .startsWith("Finalized the upgrade: raised the state version from 5 to " + LATEST)
           .contains("can no longer be downgraded");
       assertThat(upgrade(client, "finalize", WRITER))
           .startsWith("The upgrade is already finalized");

@@ -89,7 +89,6 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
-import org.consulkv.state.StateVersion;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.SampleMetric;
@@ -294,7 +293,6 @@ public final class HttpServer implements AutoCloseable {
                     agent.server().isPresent(),
                     agentConfig.agentless().enabled(),
                     () -> agent.members(false).size() <= 1,
-                    () -> agent.server().filter(HttpServer::isUpgrading).isPresent(),
                     IntendedAgent::isOnNetworkInterface)),
             routes(agent, config, reading, waits, dispatcher),
             new RequestIntake(agent, waits),
@@ -462,9 +460,5 @@ public final class HttpServer implements AutoCloseable {
     listener.close();
     balancers.close();
     audit.close();
-  }
-
-  private static boolean isUpgrading(Server server) {
-    return server.stateVersion() < StateVersion.NAMED_AGENTS;
   }
 }

@@ -78,17 +78,15 @@ public record ActivityQuery(
   }
 
   private String expression() {
-    if (!failuresOnly && !recoveries) {
+    if (!failuresOnly || recoveries) {
       return filter;
     }
-    // A server of 2.2 ignores the parameter `recoveries`, and must not send all rows then.
-    String kinds = recoveries ? "(Failure == true or To == passing)" : "Failure == true";
-    return filter.isEmpty() ? kinds : "(" + filter + ") and " + kinds;
+    return filter.isEmpty() ? "Failure == true" : "(" + filter + ") and Failure == true";
   }
 
   /// Whether the changes of keys belong between the rows. They have no service or node, are no
   /// failures, and only a server can evaluate a filter.
   public boolean includesKeyChanges() {
-    return service.isEmpty() && node.isEmpty() && expression().isEmpty();
+    return service.isEmpty() && node.isEmpty() && !recoveries && expression().isEmpty();
   }
 }

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.consulkv.base.release.Release;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.queuing.FairQueue;
@@ -154,7 +153,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
     }
     int magic = in.readInt();
     if (magic != Frame.MAGIC) {
-      reject(context, in, magic, magic >>> (3 * Byte.SIZE));
+      reject(context, in, magic >>> (3 * Byte.SIZE));
       return;
     }
     byte kind = in.readByte();
@@ -180,7 +179,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
               context,
               new FrameDecoder(HEADER_BYTES + 2 * Frame.CHUNK, 4, MemoryBudget.INPUT),
               new ServerStreamHandler(methods, streams, caller, peer));
-      default -> reject(context, in, magic, kind);
+      default -> reject(context, in, kind);
     }
   }
 
@@ -275,14 +274,9 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
         .remove(this);
   }
 
-  private void reject(ChannelHandlerContext context, ByteBuf in, int magic, int unrecognized) {
+  private void reject(ChannelHandlerContext context, ByteBuf in, int unrecognized) {
     SocketAddress peer = context.channel().remoteAddress();
-    if (magic == Frame.MAGIC_OF_RELEASE_1) {
-      // Such an agent reconnects for every call, so the message is rate-limited.
-      LOG.atLevel(HandshakeFailures.INCOMING.level(peer, "release 1.x"))
-          .addKeyValue("address", peer)
-          .log(Release.REFUSAL_OF_OLD_RELEASE);
-    } else if (tls.isEmpty() && unrecognized == TLS_HANDSHAKE) {
+    if (tls.isEmpty() && unrecognized == TLS_HANDSHAKE) {
       HandshakeFailures.INCOMING.log(peer, "the peer uses TLS, but this agent has no certificate");
     } else {
       LOG.atError()

@@ -17,9 +17,6 @@ final class Frame {
   /// Identifies the protocol and its version, which changes only with a major release.
   static final int MAGIC = 0x434b5232; // CKR2
 
-  /// The protocol of the releases 1.x. It is recognized only to explain why it is refused.
-  static final int MAGIC_OF_RELEASE_1 = 0x434b5231; // CKR1
-
   static final byte CALLS = 'C';
   static final byte STREAM = 'S';
 

@@ -1,27 +1,19 @@
 package org.consulkv.rpc;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.release.Release;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.IntegrationTier;
@@ -29,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 /// The protocol version, `limits.rpc_handshake_timeout` and `limits.rpc_max_conns_per_client`.
 @Isolated
@@ -94,30 +85,6 @@ class RpcServerTest {
       out.writeLong(7);
       assertThat(active.getInputStream().readNBytes(13)).hasSize(13);
     }
-  }
-
-  @Test
-  void refusesAnAgentOfRelease1AndNamesTheProcedureOnce() throws IOException {
-    var logger = (Logger) LoggerFactory.getLogger(ConnectionProtocolDetector.class);
-    var logged = new ListAppender<ILoggingEvent>();
-    logged.start();
-    logger.addAppender(logged);
-    logger.setLevel(Level.WARN);
-    try {
-      for (String preface : List.of("CKR1C", "CKR1S")) {
-        try (Socket old = caller()) {
-          ByteBuffer ping = ByteBuffer.allocate(18).put(preface.getBytes(US_ASCII));
-          old.getOutputStream().write(ping.putInt(9).put(Frame.PING).putLong(7).array());
-          assertThat(isClosed(old)).isTrue();
-        }
-      }
-    } finally {
-      logger.detachAppender(logged);
-      logger.setLevel(null);
-    }
-    assertThat(logged.list)
-        .extracting(ILoggingEvent::getMessage)
-        .containsOnlyOnce(Release.REFUSAL_OF_OLD_RELEASE);
   }
 
   @Test

@@ -300,10 +300,6 @@ public final class Server implements AutoCloseable {
     return new LocalReplica(config.datacenter(), engine.reads, engine.writes, log::leads);
   }
 
-  public int stateVersion() {
-    return store.snapshot().version();
-  }
-
   public Store store() {
     return store;
   }

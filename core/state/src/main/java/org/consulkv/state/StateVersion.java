@@ -55,22 +55,13 @@ public final class StateVersion {
   /// A sync keeps TTLs. A sync, a rollback and a transaction can refuse to end a lock. Since 2.3.0.
   public static final int KEPT_LOCKS_AND_TTLS = 5;
 
-  /// All servers refuse a request that names another agent. Since 2.3.0.
-  public static final int NAMED_AGENTS = 5;
-
   /// An agentless instance stores the hosts that have registered it, and keeps its address while it
   /// passes. Since 2.3.0.
   public static final int AGENTLESS_CLAIMS = 5;
 
-  /// A command can require that the locks of a session are those that were authorized. Since 2.3.0.
-  public static final int AUTHORIZED_LOCKS = 5;
-
   /// An edit of a token, role or policy that grants the same keeps the index of its last change of
   /// access. Since 2.3.0.
   public static final int ACCESS_INDEXES = 5;
-
-  /// All servers know the rule `key_status`. Since 2.3.0.
-  public static final int KEY_STATUS_RULE = 5;
 
   /// Dismissed outages have a table. Since 2.3.0.
   public static final int DISMISSALS = 5;
@@ -94,9 +85,6 @@ public final class StateVersion {
   /// The history and rollbacks leave out the keys of shared watches. Since 2.3.0.
   public static final int UNRECORDED_WATCH_KEYS = 5;
 
-  /// The activity log has rows for a full store. Since 2.3.0.
-  public static final int STORAGE_ACTIVITY = 5;
-
   /// A restore or a recovery raises fencing tokens by an offset, and keeps indexes small. Since
   /// 3.0.0.
   public static final int FENCE_OFFSET = 6;
@@ -112,10 +100,10 @@ public final class StateVersion {
   /// changes only what the leader accepts. Since 3.0.0.
   public static final int SPOOLED_RESTORES = 6;
 
-  /// The latest version of the previous minor release, which is the oldest that can run in one
-  /// cluster with this one. It is assumed for a server that has not announced its own. Earlier
-  /// versions only load: their logs are replayed, and the leader raises them to this one.
-  public static final int OF_PREVIOUS_RELEASE = 4;
+  /// The latest version of the previous release, which is the oldest that can run in one cluster
+  /// with this one. It is assumed for a server that has not announced its own. Earlier versions
+  /// only load: their logs are replayed, and the leader raises them to this one.
+  public static final int OF_PREVIOUS_RELEASE = 5;
 
   private StateVersion() {}
 

@@ -40,7 +40,7 @@ public final class MemberTags {
   /// The release and the commit of this program. The tag `build` has the version for clients.
   private static final String RELEASE = "ckv";
 
-  /// The version of the protocol on the server port. Release 2.2 refuses an agent without it.
+  /// Only agents of release 2.3 set it, and nothing reads it.
   private static final String PROTOCOL = "ckv_vsn";
 
   /// The latest state version that a server supports.
@@ -62,7 +62,7 @@ public final class MemberTags {
     tags.put("acls", config.acl().enabled() ? "1" : "0");
     tags.put("build", Version.NUMBER + ":");
     tags.put(RELEASE, Release.current().number() + " " + Release.current().commit());
-    tags.put(PROTOCOL, "2");
+
     tags.put("dc", config.node().datacenter());
     tags.put("id", nodeId);
     tags.put("role", config.role().server() ? SERVER : CLIENT);

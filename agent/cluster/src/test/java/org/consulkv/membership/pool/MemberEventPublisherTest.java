@@ -53,8 +53,8 @@ class MemberEventPublisherTest {
   @Test
   void namesTheProcedureOnlyForAnAgentOfAnOldRelease() {
     Map.of(
-            "old", Map.of("role", "node", "ckv", "2.1.0 b1eab545", "ckv_vsn", "2"),
-            "new", Map.of("role", "node", "ckv", "2.2.0 905ebbd1", "ckv_vsn", "2"),
+            "old", Map.of("role", "node", "ckv", "2.2.0 32ee92f2"),
+            "new", Map.of("role", "node", "ckv", "2.3.0 cbea8b50"),
             "of-consul", Map.of("role", "node"))
         .forEach((name, tags) ->
             publisher.onPoolEvent(PoolMember.joined(name, "10.0.0.2", tags), false));

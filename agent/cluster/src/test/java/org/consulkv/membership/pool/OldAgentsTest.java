@@ -26,7 +26,9 @@ class OldAgentsTest {
     "1.1.0,true",
     "2.0.0,true",
     "2.1.3,true",
-    "2.2.0,false",
+    "2.2.0,true",
+    "2.3.0,false",
+    "2.20.0,false",
     "2.10.0,false",
     "unknown,false"
   })

@@ -192,8 +192,8 @@ class VerifiedServersTest {
 
   private static Map<String, String> ofOldRelease(String datacenter) {
     Map<String, String> tags = PoolMember.server(datacenter, "id2");
-    tags.put("ckv", "2.1.0 b1eab545");
-    tags.put("ckv_vsn", "2");
+    tags.put("ckv", "2.2.0 32ee92f2");
+
     return tags;
   }
 

@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.check.GraceOutput;
 import org.consulkv.base.check.PresenceOutput;
-import org.consulkv.base.check.RestartReason;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
@@ -195,7 +194,7 @@ public final class Registrations {
       // A program that registers itself must not end the maintenance of an operator.
       state
           .check(Check.SERVICE_MAINTENANCE + service.id())
-          .filter(it -> dropsChecks || !RestartReason.matches(it.check().notes()))
+          .filter(it -> dropsChecks || !it.check().type().equals(Check.RESTART))
           .ifPresent(checks::add);
     }
     if (files != null) {

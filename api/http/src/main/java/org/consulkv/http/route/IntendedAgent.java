@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param advertised the IP addresses at which others are told to reach this agent
 /// @param isAlone whether the cluster has no other agent
-/// @param isUpgrading whether other servers may be of a release that ignores the header
 /// @param isOfInterface whether an address of this machine is [its own][#isOnNetworkInterface]
 public record IntendedAgent(
     String nodeName,
@@ -43,7 +42,6 @@ public record IntendedAgent(
     boolean isServer,
     boolean expectsBalancer,
     BooleanSupplier isAlone,
-    BooleanSupplier isUpgrading,
     Predicate<InetAddress> isOfInterface) {
   private static final String HEADER = "X-Consul-Agent";
   private static final String NAMED = "node=";
@@ -51,20 +49,10 @@ public record IntendedAgent(
   /// @throws ApiException if the request names another agent
   public void requireName(ApiRequest request) {
     String intended = request.header(HEADER);
-    if (!intended.startsWith(NAMED) || isOwn(intended.substring(NAMED.length()))) {
-      return;
+    if (intended.startsWith(NAMED) && !isOwn(intended.substring(NAMED.length()))) {
+      // After status 421 the client connects again, until some agent acts.
+      throw misdirected("the request names another agent");
     }
-    // After status 421 the client connects again, until some agent acts.
-    if (isUpgrading.getAsBoolean()
-        && request.exchange().accepted() instanceof InetSocketAddress accepted
-        && !isDirect(DeclaredConnection.of(request), otherEnd(request), accepted)) {
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST,
-          ErrorKind.UPGRADE_PENDING,
-          "nothing was done: until the upgrade is finalized, a load balancer may choose a server"
-              + " that ignores the name. Use the agent's own address");
-    }
-    throw misdirected("the request names another agent");
   }
 
   private boolean isOwn(String encoded) {

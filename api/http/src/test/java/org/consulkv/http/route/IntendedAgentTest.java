@@ -49,8 +49,7 @@ class IntendedAgentTest {
 
   private static IntendedAgent agent(boolean isServer, Predicate<InetAddress> isOfInterface) {
     List<String> advertised = List.of("127.0.0.1", "192.0.2.1");
-    return new IntendedAgent(
-        "a", advertised, isServer, false, () -> false, () -> false, isOfInterface);
+    return new IntendedAgent("a", advertised, isServer, false, () -> false, isOfInterface);
   }
 
   private static InetSocketAddress address(String text) {

@@ -268,13 +268,6 @@ class DoctorTest extends ExaminedCluster {
   }
 
   @Test
-  void asksForNoRuleThatServersMayNotKnow() {
-    upgrade.put("StateVersion", 4);
-    share(server(0), server(1)).put("TokenStatus", "no-key-status");
-    assertThat(run()).as(out).isZero();
-  }
-
-  @Test
   void doesNotAdviseToFinalizeWhileServersRunAnOlderRelease() {
     upgrade.put("StateVersion", 1).put("Finalized", false);
     assertThat(run()).as(out).isZero();

@@ -27,10 +27,6 @@ import org.consulkv.protocol.json.JsonObject;
 
 /// `consul alert setup`.
 public final class AlertSetup extends AlertCommand {
-  /// From this state version on, all servers know the rule `key_status`. An agent that does not
-  /// know a rule refuses all requests of its token.
-  private static final int KEY_STATUS_VERSION = 5;
-
   private final Flag url = flags.string("url", "URL", "Webhook that receives the alerts; required");
   private final Flag text =
       flags.toggle("text", "Sends a body with the field text, as Slack and Mattermost need");
@@ -83,7 +79,7 @@ public final class AlertSetup extends AlertCommand {
     if (arguments.isEmpty() && secretFile.mayBeReplaced()) {
       return terminal.fail("Error! -replace needs a FILE");
     } else if (arguments.isEmpty()) {
-      terminal.printText(configuration(name, createToken(name, client, terminal)).stripTrailing());
+      terminal.printText(configuration(name, createToken(name, client)).stripTrailing());
       return ExitCode.OK;
     }
 
@@ -92,7 +88,7 @@ public final class AlertSetup extends AlertCommand {
       return terminal.fail("FILE must end with .hcl, or agents do not read it");
     }
     secretFile.requireUsable(file);
-    write(file, configuration(name, createToken(name, client, terminal)));
+    write(file, configuration(name, createToken(name, client)));
     terminal.print(
         "Wrote "
             + file
@@ -111,7 +107,7 @@ public final class AlertSetup extends AlertCommand {
   }
 
   /// Returns the secret; empty without ACLs.
-  private String createToken(String name, Client client, Terminal terminal) {
+  private String createToken(String name, Client client) {
     String policy = "watch-" + name;
     String path = "/v1/acl/policy";
     try (Response existing = client.request("GET", path + "/name/" + policy).send()) {
@@ -129,7 +125,7 @@ public final class AlertSetup extends AlertCommand {
             new JsonObject()
                 .put("Name", policy)
                 .put("Description", purpose)
-                .put("Rules", rules(name, knowsKeyStatus(client, terminal))))
+                .put("Rules", rules(name)))
         .sendOk()
         .close();
     JsonObject token =
@@ -139,34 +135,12 @@ public final class AlertSetup extends AlertCommand {
     return client.put("/v1/acl/token").jsonBody(token).sendOk().requiredObject().text("SecretID");
   }
 
-  /// Prints what is missing if the cluster does not.
-  private static boolean knowsKeyStatus(Client client, Terminal terminal) {
-    try (Response upgrade = client.request("GET", "/v1/operator/upgrade").send()) {
-      upgrade.expect(200, 403);
-      if (upgrade.status() == 403) {
-        terminal.error(
-            "Warning: the state version cannot be checked without operator:read. The token works"
-                + " fully only if all agents run release 2.3 or later.");
-        return true;
-      } else if (upgrade.requiredObject().number("StateVersion") >= KEY_STATUS_VERSION) {
-        return true;
-      }
-    }
-    terminal.error(
-        "Warning: the upgrade is not finalized, so keys send no alerts unless -key-prefix names"
-            + " them. After \"consul operator upgrade finalize\", run this command again.");
-    return false;
-  }
-
-  private String rules(String name, boolean withKeyStatus) {
+  private String rules(String name) {
     var rules = new StringBuilder();
     for (String resource : List.of("node", "service", "session")) {
       rules.append(resource).append("_prefix \"\" { policy = \"read\" }\n");
     }
-    rules.append("operator = \"read\"\n");
-    if (withKeyStatus) {
-      rules.append("key_status = \"read\"\n");
-    }
+    rules.append("operator = \"read\"\nkey_status = \"read\"\n");
     for (String keys : prefix.all()) {
       rules.append("key_prefix ").append(Quoting.hcl(keys)).append(" { policy = \"list\" }\n");
     }

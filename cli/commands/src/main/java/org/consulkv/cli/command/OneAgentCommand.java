@@ -35,7 +35,7 @@ public abstract class OneAgentCommand extends ClientCommand {
     return client.forOneAgent(node.text());
   }
 
-  /// Consul and earlier releases would act whatever the name is. No agent has this one.
+  /// Consul would act whatever the name is. No agent has this one.
   private static void requireSupport(Client client) {
     try (Response response =
         client
@@ -45,7 +45,7 @@ public abstract class OneAgentCommand extends ClientCommand {
       response.expect(MISDIRECTED, 200, 404);
       if (response.status() != MISDIRECTED) {
         throw new CommandError(
-            "Error! Nothing was done: the agent does not support -node, which needs consul-kv 2.3",
+            "Error! Nothing was done: the agent does not support -node, which needs consul-kv",
             List.of("Give the agent's own address in -http-addr instead."));
       }
     }

@@ -102,16 +102,6 @@ class AclCommandsTest {
   }
 
   @Test
-  void theSetupOfAlertsOmitsKeysUntilTheUpgradeIsFinalized() {
-    agent.on("GET /v1/acl/policy/name/watch-alerts", 404, "");
-    agent.on("GET /v1/operator/upgrade", 200, "{\"StateVersion\":4}");
-    agent.otherwise(200, TOKEN);
-    assertThat(shell.run("alert", "setup", "-url=http://localhost/hook")).isZero();
-    assertThat(shell.err()).contains("keys send no alerts", "consul operator upgrade finalize");
-    assertThat(agent.requests().toString()).contains("node_prefix").doesNotContain("key_status");
-  }
-
-  @Test
   void printsATokenAsText() {
     agent.on("GET /v1/acl/token/" + ID, 200, TOKEN);
     assertThat(shell.run("acl", "token", "read", "-meta", "-id", ID)).isZero();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 
 /// Identifies a build of the product. `app/src/build/write-release` writes its parts in one line.
 ///
@@ -16,7 +17,7 @@ public record Release(String number, String commit, String date) {
 
   /// The message for a peer that [is too old][#isTooOld].
   public static final String REFUSAL_OF_OLD_RELEASE =
-      "refusing an agent of consul-kv 2.1 or earlier; stop all agents of these releases, and start"
+      "refusing an agent of consul-kv 2.2 or earlier; stop all agents of these releases, and start"
           + " the new release on the same data";
 
   private static final String UNKNOWN = "unknown";
@@ -58,9 +59,9 @@ public record Release(String number, String commit, String date) {
     }
   }
 
-  /// Whether it is 2.1 or earlier, which cannot run in one cluster with this release (ADR 0703).
+  /// Whether it is 2.2 or earlier, which cannot run in one cluster with this release (ADR 0703).
   public boolean isTooOld() {
-    return number.startsWith("1.") || number.startsWith("2.0.") || number.startsWith("2.1.");
+    return Stream.of("1.", "2.0.", "2.1.", "2.2.").anyMatch(number::startsWith);
   }
 
   /// Such as `consul-kv 1.0.0 (commit 56db3d59)`.

@@ -1,7 +1,6 @@
 package org.consulkv.state.activity;
 
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 
 /// A command for the activity log or its dismissals. Most rows are effects of other commands.
 public sealed interface ActivityCommand extends Command {
@@ -24,28 +23,13 @@ public sealed interface ActivityCommand extends Command {
   }
 
   /// Adds a row for a store that is full, or has room again.
-  record RecordStorage(boolean isFull, String reason) implements ActivityCommand {
-    @Override
-    public int requiredVersion() {
-      return StateVersion.STORAGE_ACTIVITY;
-    }
-  }
+  record RecordStorage(boolean isFull, String reason) implements ActivityCommand {}
 
   /// Stores a [Dismissal].
-  record Dismiss(Activity removal) implements ActivityCommand {
-    @Override
-    public int requiredVersion() {
-      return StateVersion.DISMISSALS;
-    }
-  }
+  record Dismiss(Activity removal) implements ActivityCommand {}
 
   /// Deletes a [Dismissal], if it exists.
-  record DeleteDismissal(long removalId) implements ActivityCommand {
-    @Override
-    public int requiredVersion() {
-      return StateVersion.DISMISSALS;
-    }
-  }
+  record DeleteDismissal(long removalId) implements ActivityCommand {}
 
   /// Adds a row for an overload of a server that has ended.
   ///

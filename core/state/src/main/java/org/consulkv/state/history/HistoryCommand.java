@@ -29,10 +29,5 @@ public sealed interface HistoryCommand extends Command {
       boolean startsChecks,
       long unchangedSince,
       boolean breaksLocks)
-      implements HistoryCommand {
-    @Override
-    public int requiredVersion() {
-      return breaksLocks ? StateVersion.KEPT_LOCKS_AND_TTLS : StateVersion.FIRST;
-    }
-  }
+      implements HistoryCommand {}
 }

@@ -100,7 +100,7 @@ public final class SyncApply {
   }
 
   /// Returns the first key whose lock the edits would take from its holder.
-  public static Optional<Key> endedLock(StateView view, List<Edit> edits) {
+  private static Optional<Key> endedLock(StateView view, List<Edit> edits) {
     return edits.stream().filter(edit -> endsLock(view, edit)).map(Edit::key).findFirst();
   }
 

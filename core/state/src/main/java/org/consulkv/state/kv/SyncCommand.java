@@ -61,10 +61,6 @@ public sealed interface SyncCommand extends Command {
       String message,
       boolean breaksLocks)
       implements SyncCommand {
-    @Override
-    public int requiredVersion() {
-      return breaksLocks ? StateVersion.KEPT_LOCKS_AND_TTLS : StateVersion.FIRST;
-    }
 
     public Commit {
       edits = List.copyOf(edits);

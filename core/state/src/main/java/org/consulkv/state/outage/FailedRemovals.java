@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
@@ -56,17 +55,6 @@ final class FailedRemovals {
 
   FailedRemovals(Snapshot state) {
     this.state = state;
-  }
-
-  /// Adds an outage that was found earlier. Call it before the first row.
-  void assume(Outage outage) {
-    Subject subject = outage.subject();
-    BinaryOperator<Outage> later = (a, b) -> a.precedes(b.removal()) ? b : a;
-    if (outage.isOfKey()) {
-      keysBeside(subject.key()).merge(subject.key(), outage, later);
-    } else {
-      services.merge(FoldedName.of(subject.service()), outage, later);
-    }
   }
 
   /// Call it in the order of the ids.

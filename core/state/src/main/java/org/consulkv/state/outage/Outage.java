@@ -45,7 +45,7 @@ public record Outage(Activity removal) {
   }
 
   /// Whether a row is later than the removal. Both the id and the time count, because a restore may
-  /// bring an [OutageNote] with the ids of another cluster, and clocks of leaders differ.
+  /// bring a dismissal with the ids of another cluster, and clocks of leaders differ.
   boolean precedes(Activity row) {
     return row.id() > removal.id() || row.timeMillis() > removal.timeMillis();
   }

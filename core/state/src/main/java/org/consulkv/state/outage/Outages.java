@@ -9,6 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.health.KeyHealthReader;
 import org.consulkv.state.kv.BindingTables;
@@ -18,15 +19,15 @@ import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// The outages of a snapshot at one time. They are derived from the activity log, the catalog, the
-/// keys and the [notes][OutageNote], so all servers agree, also after a restart. The work and the
-/// number of outages are bounded by the rows of the log and the notes.
+/// keys and the [dismissals][Dismissal], so all servers agree, also after a restart. The work and
+/// the number of outages are bounded by the rows of the log and the dismissals.
 ///
 /// @param present in no particular order
-/// @param obsoleteNotes the notes that have no effect any more
-public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
+/// @param obsolete the dismissals that have no effect any more
+public record Outages(List<Outage> present, List<Dismissal> obsolete) {
   public Outages {
     present = List.copyOf(present);
-    obsoleteNotes = List.copyOf(obsoleteNotes);
+    obsolete = List.copyOf(obsolete);
   }
 
   /// Whether the state has an activity log, without which there are no outages.
@@ -37,27 +38,26 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
   /// @param nowMillis since 1970
   public static Outages of(Snapshot snapshot, long nowMillis) {
     Snapshot state = snapshot.lastExact();
-    List<OutageNote> notes = OutageNote.all(state);
+    List<Dismissal> dismissals = state.rows(Dismissal.TABLE).toList();
     if (!areTracked(state)) {
-      return new Outages(List.of(), notes);
+      return new Outages(List.of(), dismissals);
     }
-    FailedRemovals removals = replay(state, notes);
+    var removals = new FailedRemovals(state);
+    Activity.after(state, 0, WatchSet.NONE).forEachRemaining(removals::add);
     Map<Bytes, Outage> removed = byName(removals.all(), nowMillis);
     Map<Bytes, Outage> present = byName(stillDown(state, removals, nowMillis), nowMillis);
 
-    // Dismissals come first, because they make the copies of their outages obsolete. One stays
-    // while another key hides its outage, which would otherwise return when that key leaves.
-    List<OutageNote> obsolete = new ArrayList<>();
-    for (boolean isDismissal : List.of(true, false)) {
-      for (OutageNote note :
-          notes.stream().filter(it -> it.isDismissal() == isDismissal).toList()) {
-        Outage outage = (isDismissal ? removed : present).get(note.outage().name());
-        if (outage == null || note.outage().precedes(outage.removal())) {
-          obsolete.add(note);
-        } else if (isDismissal) {
-          removed.remove(outage.name());
-          present.remove(outage.name());
-        }
+    // A dismissal stays while another key hides its outage, which would otherwise return when that
+    // key leaves.
+    List<Dismissal> obsolete = new ArrayList<>();
+    for (Dismissal dismissal : dismissals) {
+      var dismissed = new Outage(dismissal.removal());
+      Outage outage = removed.get(dismissed.name());
+      if (outage == null || dismissed.precedes(outage.removal())) {
+        obsolete.add(dismissal);
+      } else {
+        removed.remove(outage.name());
+        present.remove(outage.name());
       }
     }
     return new Outages(List.copyOf(present.values()), obsolete);
@@ -68,15 +68,6 @@ public record Outages(List<Outage> present, List<OutageNote> obsoleteNotes) {
     Map<Bytes, Outage> found = new LinkedHashMap<>();
     outages.filter(it -> nowMillis < it.endMillis()).forEach(it -> found.put(it.name(), it));
     return found;
-  }
-
-  private static FailedRemovals replay(Snapshot state, List<OutageNote> notes) {
-    var removals = new FailedRemovals(state);
-    notes.stream()
-        .filter(note -> !note.isDismissal())
-        .forEach(note -> removals.assume(note.outage()));
-    Activity.after(state, 0, WatchSet.NONE).forEachRemaining(removals::add);
-    return removals;
   }
 
   private static Stream<Outage> stillDown(Snapshot state, FailedRemovals removals, long nowMillis) {

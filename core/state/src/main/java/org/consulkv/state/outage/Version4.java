@@ -4,8 +4,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.ports.RandomSource;
-import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
@@ -21,8 +19,8 @@ import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 
-/// How state version 4 stores dismissals and restarts for a change. Servers of 2.2 and old logs
-/// depend on every text here (ADR 0930).
+/// How state version 4 stores dismissals and restarts for a change. Old logs and snapshots depend
+/// on every text here (ADR 0930).
 ///
 /// A note is an unnamed prepared query with a [reserved id][QueryId#isReserved], whose tags are its
 /// fields.
@@ -46,46 +44,19 @@ public final class Version4 {
   /// Moves the dismissals to their table, and drops all other notes.
   public static void convert(Transaction txn) {
     for (PreparedQuery query : QueryQueries.reserved(txn)) {
-      parse(query)
-          .filter(OutageNote::isDismissal)
-          .map(note -> new ActivityCommand.Dismiss(note.outage().removal()))
+      dismissedRemoval(query)
+          .map(ActivityCommand.Dismiss::new)
           .ifPresent(dismiss -> ActivityApply.apply(txn, dismiss));
       var _ = QueryApply.apply(txn, new QueryCommand.Delete(query.id()));
     }
   }
 
-  static List<OutageNote> notes(StateView state) {
-    return QueryQueries.reserved(state).stream().flatMap(query -> parse(query).stream()).toList();
-  }
-
-  static Command dismiss(Outage outage, RandomSource random) {
-    Activity row = outage.removal();
-    Subject subject = outage.subject();
-    List<String> fields =
-        List.of(
-            DISMISSAL,
-            Long.toString(row.id()),
-            Long.toString(row.index()),
-            Long.toString(row.timeMillis()),
-            subject.node(),
-            subject.service(),
-            subject.serviceId(),
-            HexFormat.of().formatHex(subject.key().shared()),
-            row.transition().reason());
-    var none = PreparedQuery.Failover.NONE;
-    var content =
-        new PreparedQuery.ServiceQuery(
-            "consul-outage-note", none, false, null, "", fields, null, null, false);
-    QueryId id = QueryId.reserved(random.uuid().getLeastSignificantBits());
-    return new QueryCommand.Put(
-        new PreparedQuery(id, "", "", "", content, "", PreparedQuery.Template.NONE, 0, 0));
-  }
-
-  /// Returns empty for a query that is no note: an operator could edit one on a server of 2.1.
-  private static Optional<OutageNote> parse(PreparedQuery query) {
+  /// Returns empty for a query that is no dismissal. An operator could edit one on a server of 2.1.
+  private static Optional<Activity> dismissedRemoval(PreparedQuery query) {
     List<String> fields = query.service().tags();
     if (fields == null
         || fields.size() != FIELDS
+        || !fields.getFirst().equals(DISMISSAL)
         || !fields.subList(1, 4).stream().allMatch(number -> number.matches("[0-9]{1,18}"))
         || fields.get(7).length() % 2 != 0
         || !fields.get(7).chars().allMatch(HexFormat::isHexDigit)) {
@@ -94,15 +65,12 @@ public final class Version4 {
     Bytes key = Bytes.owning(HexFormat.of().parseHex(fields.get(7)));
     Subject.Kind kind = key.isEmpty() ? Subject.Kind.INSTANCE : Subject.Kind.KEY;
     var subject = new Subject(kind, fields.get(4), fields.get(5), fields.get(6), "", key);
-    var removal =
+    return Optional.of(
         new Activity(
             Long.parseLong(fields.get(1)),
             Long.parseLong(fields.get(2)),
             Long.parseLong(fields.get(3)),
             false,
-            Transition.of(subject, "", Transition.REMOVED).because(fields.get(8)));
-    var delete = new QueryCommand.Delete(query.id());
-    return Optional.of(
-        new OutageNote(fields.getFirst().equals(DISMISSAL), new Outage(removal), delete));
+            Transition.of(subject, "", Transition.REMOVED).because(fields.get(8))));
   }
 }

@@ -3,7 +3,6 @@ package org.consulkv.state.txn;
 import java.util.List;
 import java.util.function.Predicate;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Several operations that are applied together or not at all (`PUT /v1/txn`).
@@ -53,15 +52,5 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
   /// Whether an operation starts a TTL, so that the command needs a clock reading.
   public boolean startsTtl() {
     return has(op -> op instanceof TxnOp.KvOp kv && kv.startsTtl());
-  }
-
-  @Override
-  public int requiredVersion() {
-    for (TxnOp operation : operations) {
-      if (operation instanceof TxnOp.KvOp kv && kv.verb() == KvVerb.CHECK_UNLOCKED) {
-        return StateVersion.KEPT_LOCKS_AND_TTLS;
-      }
-    }
-    return StateVersion.FIRST;
   }
 }

@@ -60,12 +60,12 @@ class Version4Test {
         new RestoreCommand.Commit(7, 1, null));
   }
 
-  private void assertWebIsDismissed(int queries, int rows) throws IOException {
+  private void assertWebIsDismissed() throws IOException {
     assertThat(Outages.of(state(), 0).present())
         .extracting(it -> it.subject().service())
         .containsExactly("db");
-    assertThat(state().rows(QueryTable.TABLE).toList()).hasSize(queries);
-    assertThat(state().rows(Dismissal.TABLE).toList()).hasSize(rows);
+    assertThat(state().rows(QueryTable.TABLE).toList()).isEmpty();
+    assertThat(state().rows(Dismissal.TABLE).toList()).hasSize(1);
 
     var reloaded = new TestStore();
     reloaded.restore(driver.image());
@@ -77,8 +77,11 @@ class Version4Test {
   void version4KeepsItsForm() throws IOException {
     driver.apply(dismissWeb, new Command.RaiseVersion(4));
     restore(driver.image());
+    assertThat(state().rows(QueryTable.TABLE).toList()).hasSize(1);
+    assertThat(state().rows(Dismissal.TABLE).toList()).isEmpty();
 
-    assertWebIsDismissed(1, 0);
+    driver.apply(new Command.RaiseVersion(5));
+    assertWebIsDismissed();
   }
 
   /// All operations on queries find them in these two ways.
@@ -100,19 +103,22 @@ class Version4Test {
 
     driver.apply(new Command.RaiseVersion(5), new Command.RaiseVersion(5));
 
-    assertWebIsDismissed(0, 1);
+    assertWebIsDismissed();
     assertThat(driver.index()).isEqualTo(before + 1);
   }
 
   @Test
   void theDismissalOfAKeyKeepsItsSubject() {
     driver.apply(note(1, "dismissal", "7", "8", "9", "", "", "", "612fff", "why"));
-    Outage before = OutageNote.all(state()).getFirst().outage();
 
     driver.apply(new Command.RaiseVersion(5));
 
-    assertThat(OutageNote.all(state())).extracting(OutageNote::outage).containsExactly(before);
-    assertThat(before.subject().key()).isEqualTo(Bytes.owning(new byte[] {'a', '/', -1}));
+    Activity removal = state().rows(Dismissal.TABLE).toList().getFirst().removal();
+    assertThat(List.of(removal.id(), removal.index(), removal.timeMillis()))
+        .containsExactly(7L, 8L, 9L);
+    assertThat(removal.transition().reason()).isEqualTo("why");
+    assertThat(removal.transition().subject().key())
+        .isEqualTo(Bytes.owning(new byte[] {'a', '/', -1}));
   }
 
   @Test
@@ -123,13 +129,13 @@ class Version4Test {
 
     restore(older);
 
-    assertWebIsDismissed(0, 1);
+    assertWebIsDismissed();
   }
 
   @Test
   void aDismissalThatTheRaiseOvertakesIsConverted() throws IOException {
     driver.apply(new Command.RaiseVersion(5), dismissWeb);
 
-    assertWebIsDismissed(0, 1);
+    assertWebIsDismissed();
   }
 }

@@ -150,12 +150,6 @@ final class Deployment implements AutoCloseable {
                 .formatted(tokens));
   }
 
-  /// The rules that let a token make the servers probe. Release 2.2 requires another one.
-  String rulesForServerProbes() {
-    String rule = "node \"%s\" { policy = \"write\" }".formatted(VIRTUAL_NODE);
-    return isForUpgrade ? rule + " node_prefix \"server\" { policy = \"write\" }" : rule;
-  }
-
   List<Node> agents() {
     return List.copyOf(agents);
   }

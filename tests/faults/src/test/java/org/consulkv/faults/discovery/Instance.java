@@ -140,7 +140,8 @@ final class Instance implements AutoCloseable {
           AGENTLESS_PRESENCE ->
           service;
       case AGENTLESS_PROBED -> service + node;
-      case SERVER_PROBED_KEY -> key + " " + deployment.rulesForServerProbes();
+      case SERVER_PROBED_KEY ->
+          key + " node \"%s\" { policy = \"write\" }".formatted(Deployment.VIRTUAL_NODE);
       case PROBED_KEY, HEARTBEAT_KEY, PRESENCE_KEY -> key + node;
     };
   }

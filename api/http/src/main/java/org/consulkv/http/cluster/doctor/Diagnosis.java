@@ -87,8 +87,7 @@ final class Diagnosis {
     facts.health().ifPresent(this::health);
     clocks();
     snapshots();
-    WatchFindings.add(
-        agents, facts.upgrade().map(it -> it.number("StateVersion")).orElse(0L), report);
+    WatchFindings.add(agents, report);
     WatchFindings.addAbandoned(facts.watchKeys(), agents, facts.members(), report);
     WatchFindings.addSingleSenders(agents, facts.members(), report);
     var registrations = new RegistrationFindings(report);

@@ -261,9 +261,8 @@ enum Problem {
   WATCH_KEY_STATUS(
       "A shared watch sends no alerts for keys that its token may not read",
       """
-      Once all agents run release 2.3 or later, repeat "consul alert setup" with your options and \
-      -replace, install its file, and run "consul reload". Or add key_status = "read" to the \
-      policy of the token.\
+      Repeat "consul alert setup" with your options and -replace, install its file, and run \
+      "consul reload". Or add key_status = "read" to the policy of the token.\
       """),
   WATCH_HANDLER(
       "A watch of the activity log cannot start its handler, so it sends no alerts",

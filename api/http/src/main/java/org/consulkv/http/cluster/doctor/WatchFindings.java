@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.state.StateVersion;
 
 /// Judges the watches that send alerts, from what each examined agent reports about its own.
 final class WatchFindings {
@@ -25,8 +24,7 @@ final class WatchFindings {
 
   private WatchFindings() {}
 
-  /// @param stateVersion 0 if it is unknown
-  static void add(List<Fact> agents, long stateVersion, Report report) {
+  static void add(List<Fact> agents, Report report) {
     Map<String, Fact> deliveries = new TreeMap<>();
     Set<String> errors = new TreeSet<>();
     for (Fact agent : agents) {
@@ -44,14 +42,11 @@ final class WatchFindings {
                   Report.Severity.WARNING,
                   Problem.WATCH_TOKEN,
                   subject + "its token does not exist");
-          case "no-key-status" -> {
-            if (stateVersion >= StateVersion.KEY_STATUS_RULE) {
+          case "no-key-status" ->
               report.add(
                   Report.Severity.WARNING,
                   Problem.WATCH_KEY_STATUS,
                   subject + "its token lacks the rule key_status");
-            }
-          }
           default -> {}
         }
         if (!watch.text("HandlerProblem").isEmpty()) {

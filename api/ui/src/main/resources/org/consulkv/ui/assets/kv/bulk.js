@@ -184,13 +184,7 @@ export async function remove(target, breaksLocks, undo) {
   const deletion = { Verb: "delete-tree", Key: target };
   if (breaksLocks) return transact([deletion], undefined, undo);
   await requireNoLockBelow(target);
-  try {
-    return await transact([{ Verb: "check-unlocked", Key: target }, deletion], undefined, undo);
-  } catch (error) {
-    // Until an upgrade is finalized, only the check above protects the locks.
-    if (!(error instanceof ApiError && error.kind === "upgrade-pending")) throw error;
-    return transact([deletion], undefined, undo);
-  }
+  return transact([{ Verb: "check-unlocked", Key: target }, deletion], undefined, undo);
 }
 
 /**

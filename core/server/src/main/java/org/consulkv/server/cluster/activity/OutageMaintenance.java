@@ -10,10 +10,11 @@ import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.outage.OutageNote;
+import org.consulkv.state.activity.ActivityCommand;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.outage.Outages;
 
-/// The leader's part in outages: deletes obsolete [notes][OutageNote]. Each round compares the
+/// The leader's part in outages: deletes obsolete [dismissals][Dismissal]. Each round compares the
 /// state with the facts, so it does not matter whether an earlier command was lost.
 ///
 /// Threading: thread-safe; one round runs at a time, on any thread.
@@ -23,7 +24,7 @@ public final class OutageMaintenance {
   /// While there may be more to do.
   private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
 
-  /// The most notes that a round deletes.
+  /// The most dismissals that a round deletes.
   private static final int BATCH = 200;
 
   private final CommandProposer writes;
@@ -50,14 +51,15 @@ public final class OutageMaintenance {
 
   private CompletableFuture<Duration> round() {
     Snapshot snapshot = state.get().lastExact();
-    List<OutageNote> obsolete =
-        OutageNote.all(snapshot).isEmpty()
+    List<Dismissal> obsolete =
+        snapshot.rows(Dismissal.TABLE).count() == 0
             ? List.of()
-            : Outages.of(snapshot, clock.now().toEpochMilli()).obsoleteNotes();
+            : Outages.of(snapshot, clock.now().toEpochMilli()).obsolete();
     return CompletableFuture.allOf(
             obsolete.stream()
                 .limit(BATCH)
-                .map(note -> writes.proposeAsLeader(note.delete()))
+                .map(it ->
+                    writes.proposeAsLeader(new ActivityCommand.DeleteDismissal(it.removal().id())))
                 .toArray(CompletableFuture[]::new))
         .thenApply(_ -> obsolete.isEmpty() ? INTERVAL : SHORT_INTERVAL);
   }

@@ -27,10 +27,10 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.activity.Activity;
+import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
-import org.consulkv.state.outage.OutageNote;
 import org.consulkv.state.outage.Outages;
 
 /// Lists and dismisses [outages][Outage].
@@ -159,7 +159,7 @@ public final class OutageOperations {
 
     private static CompletableFuture<Boolean> store(Context context, Outage outage) {
       return context
-          .propose(OutageNote.dismiss(context.snapshot(), outage, context.random()))
+          .propose(new ActivityCommand.Dismiss(outage.removal()))
           .thenApply(outcome -> {
             if (outcome instanceof Outcome.Failed failed) {
               throw new ApiException(ErrorKind.REFUSED, failed.message());

@@ -14,7 +14,6 @@ import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityCommand;
 import org.consulkv.state.activity.ActivityStatus;
@@ -76,7 +75,7 @@ public final class StorageMonitor {
 
   private CompletableFuture<Duration> round() {
     Snapshot snapshot = state.get();
-    if (snapshot.version() < StateVersion.STORAGE_ACTIVITY
+    if (snapshot.awaitsVersion()
         || snapshot.reservation() != null
         || !ActivityStatus.of(snapshot, WatchSet.NONE).retention().isEnabled()) {
       return CompletableFuture.completedFuture(INTERVAL);

@@ -11,7 +11,6 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.Startup;
 import org.consulkv.server.cluster.condition.ConditionReport;
-import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Permission;
@@ -27,10 +26,6 @@ public record Readiness(boolean ready, String description) {
   static final Readiness NO_LEADER = not("this server knows no leader");
   static final Readiness NOT_CURRENT =
       not("this server is behind the leader, or no majority confirms the leader");
-  static final Readiness OLD_STATE =
-      not(
-          "the state version is below 4; if the leader runs release 2.2, run \"consul operator"
-              + " upgrade finalize\" there");
   static final Readiness NO_TOKENS = not("the tokens of the new cluster do not exist yet");
 
   private static Readiness not(String reason) {
@@ -58,12 +53,9 @@ public record Readiness(boolean ready, String description) {
 
     @Override
     public CompletableFuture<Readiness> run(Context context) {
-      ReadBarrier reads = context.reads();
-      boolean isOld = context.store().snapshot().isOfOldRelease();
       return context
           .capability(RaftOperations.class)
-          .readiness(isOld ? () -> completedFuture(null) : reads::catchUp)
-          .thenApply(readiness -> readiness.ready() && isOld ? OLD_STATE : readiness)
+          .readiness(context.reads()::catchUp)
           .thenApply(readiness -> readiness.ready() && awaitsTokens ? NO_TOKENS : readiness);
     }
   }

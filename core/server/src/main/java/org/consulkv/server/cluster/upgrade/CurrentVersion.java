@@ -12,11 +12,6 @@ import org.consulkv.state.StateVersion;
 /// The [StateVersion] of the datacenter, which is also the cheapest read of the state. It needs no
 /// permission, because it reveals no data. The version never decreases.
 public record CurrentVersion() implements Read<Integer> {
-  /// Agents of release 2.2 need it to route heartbeats and deregistrations.
-  @Override
-  public boolean hasPriority(Context context) {
-    return true;
-  }
 
   @Override
   public Permission permission(Context context) {

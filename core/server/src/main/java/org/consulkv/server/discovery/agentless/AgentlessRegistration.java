@@ -29,7 +29,6 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.agentless.AgentlessCheck.Definition;
 import org.consulkv.state.agentless.AgentlessCommand;
 import org.consulkv.state.agentless.AgentlessNode;
@@ -226,7 +225,10 @@ public record AgentlessRegistration(
     var access = new CatalogWriteAccess(context.caller().authorizer(), state);
     Permission needed = access.toWrite(AgentlessNode.NAME, written);
     context.caller().require(service.isPresent() ? needed : needed.concealingName());
-    requireOwnId(state, context);
+    if (service.isEmpty()) { // apply decides about an instance, so that only one claim succeeds
+      InstanceHolders.requireAgentless(
+          state, serviceId(), registrant.id(), InstanceHolders.sender(context, source));
+    }
 
     List<Definition> defined =
         checks.isEmpty()
@@ -260,20 +262,6 @@ public record AgentlessRegistration(
     return context
         .capability(CatalogReplacements.class)
         .observe(state, AgentlessNode.NAME, service, proposal);
-  }
-
-  /// From [StateVersion#AGENTLESS_CLAIMS] on, applying the command decides about an instance, so
-  /// that concurrent registrations cannot both succeed.
-  private void requireOwnId(Snapshot state, Context context) {
-    if (service.isEmpty()) {
-      InstanceHolders.requireAgentless(
-          state, serviceId(), registrant.id(), InstanceHolders.sender(context, source));
-    } else if (state.version() < StateVersion.AGENTLESS_CLAIMS) {
-      Claim.obstacle(state, service.get(), registrant)
-          .ifPresent(first -> {
-            throw InstanceHolders.taken(first.id(), first.address());
-          });
-    }
   }
 
   private AgentlessCommand command(

@@ -85,9 +85,8 @@ public final class Maintenance {
     return !isRestart(requested) || stored.filter(Maintenance::isRestart).isPresent();
   }
 
-  /// Release 2.2 has stored such checks without their type.
   private static boolean isRestart(Check check) {
-    return !check.serviceId().isEmpty() && RestartReason.matches(check.notes());
+    return check.type().equals(Check.RESTART);
   }
 
   /// An authorized change for an agent.

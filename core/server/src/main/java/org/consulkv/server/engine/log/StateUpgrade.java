@@ -134,7 +134,7 @@ public final class StateUpgrade {
 
   /// Starts when this server has become the leader, and has applied all earlier entries.
   public void start() {
-    if (state.get().version() < StateVersion.INDEX_JUMPS || !jump.isDueAfterRecovery(state.get())) {
+    if (state.get().awaitsVersion() || !jump.isDueAfterRecovery(state.get())) {
       isPastRecovery = true;
     }
     synchronized (this) {

@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Command;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessCheck;
 import org.consulkv.state.agentless.AgentlessCommand;
@@ -72,9 +71,7 @@ public final class LockProtection {
     if (!foreign.stream().allMatch(session -> mayWriteLocks(caller, state, session))) {
       caller.require(ALL_KEYS);
     }
-    return foreign.isEmpty() || state.version() < StateVersion.AUTHORIZED_LOCKS
-        ? List.of()
-        : foreign.stream().map(session -> AuthorizedCommand.locksOf(state, session.id())).toList();
+    return foreign.stream().map(session -> AuthorizedCommand.locksOf(state, session.id())).toList();
   }
 
   /// Whether the caller has the creator's token, or one with the same rules.

@@ -2,11 +2,9 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -20,13 +18,10 @@ import org.consulkv.server.engine.safety.SafetySnapshot;
 import org.consulkv.server.engine.safety.SafetySnapshots;
 import org.consulkv.server.engine.safety.WithSafetySnapshot;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateView;
-import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
-import org.consulkv.state.kv.SyncApply;
 import org.consulkv.state.kv.SyncCommand.Edit;
 
 /// Writes and deletes keys under a prefix at one index. Nothing is proposed before the whole body
@@ -85,9 +80,6 @@ public record KvSync(
       List<Edit> edits = SyncBody.read(body, prefix, maxValueBytes, memory);
       requirePermission(context, edits);
       SafetySnapshot saved = savePrevious(context, edits);
-      if (!LockProtection.isInApply(context.snapshot())) {
-        requireNoLoss(context.snapshot(), edits);
-      }
       return new WithSafetySnapshot<>(
           context.capability(SyncProposer.class).commit(context, this, edits), saved);
     } finally {
@@ -119,24 +111,5 @@ public record KvSync(
             .join();
     requirePermission(context, edits);
     return saved;
-  }
-
-  /// Apply of an earlier state version would end locks and remove TTLs. The [#expectedIndex] covers
-  /// a lock that is acquired after this check.
-  private void requireNoLoss(StateView state, List<Edit> edits) {
-    Optional<Key> locked = breaksLocks ? Optional.empty() : SyncApply.endedLock(state, edits);
-    if (locked.isPresent()) {
-      throw LockProtection.refusal(locked.get());
-    }
-    for (Edit edit : edits) {
-      if (!edit.deletes() && !ExpiryTables.ttl(state, edit.key()).isZero()) {
-        throw new ApiException(
-            ErrorKind.BAD_REQUEST,
-            ErrorKind.UPGRADE_PENDING,
-            "nothing was changed: a sync can keep the TTL of "
-                + Quoting.go(edit.key().text())
-                + " only after \"consul operator upgrade finalize\"");
-      }
-    }
   }
 }

@@ -2,7 +2,6 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
@@ -385,17 +384,14 @@ public final class KvWrites {
     /// Examines the keys again if the command has failed on a condition that the caller did not ask
     /// for.
     private CompletableFuture<Outcome> propose(Context context, int attempts) {
-      boolean isInApply = LockProtection.isInApply(context.snapshot());
-      boolean checksLocks = !isInApply && !breaksLocks;
       boolean mayProbeAll = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
       var command =
           new HistoryCommand.Rollback(
-              key, recurse, point, mayProbeAll, unchangedSince, isInApply && breaksLocks);
+              key, recurse, point, mayProbeAll, unchangedSince, breaksLocks);
       CompletableFuture<HistoryCommand.Rollback> ready =
-          mayProbeAll && !checksLocks
+          mayProbeAll
               ? CompletableFuture.completedFuture(command)
-              : CompletableFuture.supplyAsync(
-                  () -> examined(context, command, checksLocks), context.mayBlock());
+              : CompletableFuture.supplyAsync(() -> examined(context, command), context.mayBlock());
       return ready
           .thenCompose(
               it -> context.propose(it, ChangeMessage.storable(message, context.snapshot())))
@@ -405,21 +401,16 @@ public final class KvWrites {
                   : CompletableFuture.completedFuture(outcome));
     }
 
-    /// Refuses to end a lock, or to restore a probe that the caller may not start. If either
-    /// matters, the result applies only while no key changes, so that the verdict stays true.
-    private HistoryCommand.Rollback examined(
-        Context context, HistoryCommand.Rollback command, boolean checksLocks) {
+    /// Refuses to restore a probe that the caller may not start. If that matters, the result
+    /// applies only while no key changes, so that the verdict stays true.
+    private HistoryCommand.Rollback examined(Context context, HistoryCommand.Rollback command) {
       Snapshot latest = context.store().snapshot();
       Snapshot state = latest.lastExact(); // a large rollback or sync may be running
       RollbackPlan plan = plan(state);
       if (isAhead(state)) {
         throw conflict();
       }
-      Optional<Key> locked = checksLocks ? plan.endedLock(state) : Optional.empty();
-      if (locked.isPresent()) {
-        throw LockProtection.refusal(locked.get());
-      }
-      boolean mustHold = checksLocks || state.index() != latest.index();
+      boolean mustHold = state.index() != latest.index();
       for (RollbackPlan.Step step : plan.steps()) {
         Binding binding = step.binding();
         Binding.OwnCheck own = binding == null ? null : binding.own();

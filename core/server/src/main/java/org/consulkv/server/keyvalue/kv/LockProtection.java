@@ -3,18 +3,11 @@ package org.consulkv.server.keyvalue.kv;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.StateVersion;
-import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Key;
 
 /// The refusal of a sync or a rollback that would take a lock from its holder.
 final class LockProtection {
   private LockProtection() {}
-
-  /// Whether apply decides. Otherwise the leader has to, before it proposes the command.
-  static boolean isInApply(StateView state) {
-    return state.version() >= StateVersion.KEPT_LOCKS_AND_TTLS;
-  }
 
   static ApiException refusal(Key key) {
     return new ApiException(

@@ -95,7 +95,7 @@ public final class SyncProposer {
             sync.expectedIndex().isPresent(),
             sync.expectedIndex().orElse(0),
             sync.message(),
-            sync.breaksLocks() && LockProtection.isInApply(context.snapshot()));
+            sync.breaksLocks());
     Outcome outcome = await(context, commit);
     if (outcome instanceof KvOutcome.Synced synced) {
       return synced;

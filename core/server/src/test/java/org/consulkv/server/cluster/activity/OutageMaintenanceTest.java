@@ -13,6 +13,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.activity.Dismissal;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
@@ -25,9 +26,7 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
-import org.consulkv.state.outage.OutageNote;
 import org.consulkv.state.outage.Outages;
-import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
@@ -37,7 +36,7 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The life of outages at each state version that has them.
+/// The life of outages on a leader.
 class OutageMaintenanceTest {
   private final VirtualTime time = new VirtualTime();
   private final Store store = new Store();
@@ -117,7 +116,7 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {5, 6})
   void anOutageAndADismissalLastOneDay(int version) {
     Server server = start(version);
     kill("web");
@@ -126,16 +125,15 @@ class OutageMaintenanceTest {
 
     time.advance(Outage.MAX_AGE.minusMinutes(1));
     assertThat(names(outages())).containsExactly("web");
-    assertThat(OutageNote.all(store.snapshot())).hasSize(1);
-    assertThat(store.snapshot().rows(QueryTable.TABLE).count()).isEqualTo(version < 5 ? 1 : 0);
+    assertThat(store.snapshot().rows(Dismissal.TABLE).toList()).hasSize(1);
 
     time.advance(Duration.ofMinutes(2));
     assertThat(outages()).isEmpty();
-    assertThat(OutageNote.all(store.snapshot())).isEmpty();
+    assertThat(store.snapshot().rows(Dismissal.TABLE).toList()).isEmpty();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = 4)
+  @ValueSource(ints = {5, 6})
   void aFloodOfOtherNamesNeitherEvictsNorDisplacesAnOutage(int version) {
     Server server = start(version);
     for (int i = 0; i < 100; i++) {
@@ -156,11 +154,11 @@ class OutageMaintenanceTest {
     assertThat(dismiss(server, "web")).isTrue();
     time.advance(Duration.ofMinutes(1));
     assertThat(names(outages())).doesNotContain("web");
-    assertThat(OutageNote.all(store.snapshot())).hasSize(1);
+    assertThat(store.snapshot().rows(Dismissal.TABLE).toList()).hasSize(1);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = 4)
+  @ValueSource(ints = {5, 6})
   void aFloodThatEvictsTheEndOfAMaintenanceHidesNoOutage(int version) {
     start(version);
     putCheck("web", Check.SERVICE_MAINTENANCE + "web", Check.CRITICAL);
@@ -180,8 +178,8 @@ class OutageMaintenanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = 4)
-  void aKeyThatIsDeletedForANamedCheckIsDownFromStateVersion4(int version) {
+  @ValueSource(ints = {5, 6})
+  void aKeyThatIsDeletedForANamedCheckIsDown(int version) {
     start(version);
     putCheck("web", "web", Check.CRITICAL);
     putKey("pool/a");
@@ -190,11 +188,11 @@ class OutageMaintenanceTest {
 
     assertThat(store.snapshot().first(KvTable.ID, Key.of("pool/a"), WatchSet.NONE)).isEmpty();
     assertThat(outages().stream().map(it -> it.subject().key().toUtf8()))
-        .isEqualTo(version == 4 ? List.of("pool/a") : List.of());
+        .isEqualTo(List.of("pool/a"));
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {5, 6})
   void aDismissalOutlastsAnotherKeyThatComesAndGoes(int version) {
     Server server = start(version);
     putCheck("web", "web", Check.CRITICAL);

@@ -71,9 +71,6 @@ import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
-import org.consulkv.state.txn.KvVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
@@ -83,11 +80,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StateUpgradeTest {
-  private static final Command NEW =
-      new TxnCommand(
-          List.of(
-              new TxnOp.KvOp(
-                  KvVerb.CHECK_UNLOCKED, Key.of("k"), Bytes.EMPTY, 0, 0, "", Duration.ZERO)));
+  private static final Command NEW = new ExtendedKvCommand.CreateSecret("secret");
   private static final int BOUND_KEYS = 40;
   private static final int PREVIOUS = StateVersion.OF_PREVIOUS_RELEASE;
 
@@ -125,7 +118,7 @@ class StateUpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {PREVIOUS, 5})
+  @ValueSource(ints = {PREVIOUS, 6})
   void usesTheVersionThatAFailedServerOfANewClusterHasAnnounced(int version) {
     addServer("s2", true, version);
     versions.remove("s2");
@@ -379,9 +372,9 @@ class StateUpgradeTest {
 
     assertThatThrownBy(server.reads()::snapshot).isInstanceOf(UnusableStateException.class);
     log.nameLeader("other");
-    assertThat(execute(server, new Readiness.Probe(false)))
-        .isCompletedWithValueMatching(
-            it -> !it.ready() && it.description().contains("upgrade finalize"));
+    CompletableFuture<Readiness> readiness = execute(server, new Readiness.Probe(false));
+    time.advance(Duration.ofMinutes(1));
+    assertThat(readiness).isCompletedWithValueMatching(it -> !it.ready());
     apply(new Command.RaiseVersion(PREVIOUS));
     assertThat(server.reads().snapshot().version()).isEqualTo(PREVIOUS);
   }

@@ -10,7 +10,6 @@ import org.consulkv.simulator.cluster.AgentProcess;
 import org.consulkv.simulator.http.Reply;
 import org.consulkv.simulator.http.Request;
 import org.consulkv.simulator.workload.Caller;
-import org.consulkv.state.StateVersion;
 
 /// Gives the servers little memory, and fills it with keys and its reserve with checks. The failure
 /// of a check must still arrive, and one alert must say that the store is full (ADR 0194).
@@ -36,11 +35,7 @@ public final class FullStore {
     var store = new FullStore(operator);
     store.fill();
     store.awaitFailure(receiver);
-    int version =
-        operator.cluster().leader().flatMap(it -> it.server()).orElseThrow().stateVersion();
-    if (version >= StateVersion.STORAGE_ACTIVITY) {
-      store.awaitOneAlert(receiver);
-    }
+    store.awaitOneAlert(receiver);
     store.free();
   }
 
