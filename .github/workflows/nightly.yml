@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
         with: { cache: maven }
       # The output ends with the options that replay each failure.
@@ -29,7 +29,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
         with: { cache: maven }
       - run: tests/run simulator --minutes 60 --all-situations
@@ -49,11 +49,11 @@ jobs:
         shell: bash
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git kmod libatomic1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # the test of the upgrade builds the previous release
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: modprobe br_netfilter
       - run: .ci/install kubernetes
       - run: tests/run kubernetes
@@ -70,10 +70,10 @@ jobs:
         shell: bash
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git libatomic1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/install faults
       # Without --seed, each run picks a new one and prints it.
       - run: tests/run long-faults --minutes 180
@@ -81,5 +81,5 @@ jobs:
       - if: success() || failure()
         run: tests/run faults -Dtest.seeds=new '-Dtest=org/consulkv/faults/fuzz/*Test'
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with: { name: long-faults, path: tests/faults/target/long-faults }

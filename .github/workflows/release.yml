@@ -26,11 +26,11 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     container:
-      image: debian:12
+      image: debian:13
       options: --privileged --init --volume /tmp # Buildah's storage cannot be on the container's own file system
     steps:
       - run: apt-get update && apt-get install -y ca-certificates curl git libatomic1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - run: tests/run packages release | xargs apt-get install -y
       - uses: ./.github/actions/tools
@@ -38,7 +38,7 @@ jobs:
       - name: Compare the tag with the version
         run: test "v$(cut -d' ' -f1 target/release/tree/lib/release)" = "$GITHUB_REF_NAME"
       - run: release/reproduce
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.processor }}
           path: target/release/consul-kv[-_]*
@@ -54,20 +54,20 @@ jobs:
       id-token: write
       attestations: write
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # Both processors make the same portable archive and Helm chart. The second download replaces the first.
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with: { name: arm64, path: target/release }
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with: { name: amd64, path: target/release }
       - run: sha256sum consul-kv* >SHA256SUMS
         working-directory: target/release
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@v4
         with:
           subject-checksums: target/release/SHA256SUMS
 
       - uses: ./.github/actions/tools
-      - uses: actions/setup-java@v5 # for the key
+      - uses: actions/setup-java@v6 # for the key
         with:
           distribution: temurin
           java-version: 25

@@ -29,18 +29,18 @@ jobs:
       options: --privileged --init --volume /tmp
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git libatomic1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # the linters check only files that were added after a commit
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run ${{ inputs.options }}
 
   macos:
     runs-on: macos-15
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # The launcher has to find Homebrew's JDK by itself.
       - run: brew install openjdk@25 maven
       - run: .ci/first-run
@@ -49,11 +49,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:
-      image: debian:12 # the runner itself has a JDK 25, which the launcher would prefer
+      image: debian:13 # the runner itself has a JDK 25, which the launcher would prefer
       options: --init
     steps:
       - run: apt-get update && apt-get install -y ca-certificates curl git jq libatomic1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: newest
         run: |
           version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)

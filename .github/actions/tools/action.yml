@@ -12,9 +12,9 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with: { distribution: temurin, java-version: "${{ inputs.java-version }}", cache: "${{ inputs.cache }}" }
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with: { node-version: 26 }
     - shell: bash
       env:
