@@ -231,6 +231,10 @@ class UsersFilesTest {
       assertThat(run(row, file, row.text().getBytes(ISO_8859_1))).isEqualTo(clean);
     }
     String invalid = (allowsLatin1 ? "ï»¿" : "") + "\nü" + row.text();
+    if (row.file().endsWith(".pem")) { // as in Go, no byte around the blocks matters
+      assertThat(run(row, file, invalid.getBytes(ISO_8859_1))).isEqualTo(clean);
+      return;
+    }
     assertThat(run(row, file, invalid.getBytes(ISO_8859_1)))
         .contains((row.line().endsWith("-") ? "stdin" : file) + ":2: invalid UTF-8")
         .doesNotStartWith("0")

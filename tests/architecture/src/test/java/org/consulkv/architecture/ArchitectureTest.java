@@ -193,7 +193,7 @@ class ArchitectureTest {
   void onlyTextFilesDecodesTheFilesOfUsers() {
     String exceptions =
         "(testkit|benchmarks|applications|simulator|faults|examples)\\..*"
-            + "|(environment|telemetry|consensus)\\..*"
+            + "|(environment|telemetry|consensus)\\..*|runtime\\.snapshot\\.SafetySnapshotFiles"
             + "|.*\\.(NetworkInterfaces|BindingFile|FormerNames|CheckResumption|SecureFiles|HostInfo"
             + "|CompletionInstall|Draft|RaftRecover|StartupCacheTraining|MachineName|NativeProcess"
             + "|MigrateFollow|ClusterControl|ProcessMark|DirectoryStore|JdkLocator)"

@@ -2,6 +2,7 @@ package org.consulkv.runtime.snapshot;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.base.file.TextFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -175,8 +175,7 @@ public final class SafetySnapshotFiles implements SafetySnapshots.Storage, AutoC
   /// A damaged line only prolongs the life of its file.
   private void readAges(long now) throws IOException {
     if (!hasReadAges && Files.exists(agesFile)) {
-      String text = TextFiles.decodeAllowingLatin1(Files.readAllBytes(agesFile), nameOf(agesFile));
-      for (String line : text.lines().toList()) {
+      for (String line : Files.readAllLines(agesFile, StandardCharsets.ISO_8859_1)) {
         Matcher age = AGE.matcher(line);
         if (age.matches()) {
           long seconds = Long.parseLong(age.group(2));

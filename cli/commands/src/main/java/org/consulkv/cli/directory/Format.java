@@ -45,19 +45,19 @@ enum Format {
   /// @param warnings receives `LINE: TEXT`
   /// @throws MalformedFile if the content is not in this format
   List<Node> parse(byte[] content, Consumer<String> warnings) {
-    String text = decode(content);
     return switch (this) {
-      case JSON -> List.of(json(text));
-      case YAML -> YamlParser.parse(text);
-      case PROPERTIES -> PropertiesParser.parse(text, warnings);
+      case JSON -> List.of(json(decode(content)));
+      case YAML -> YamlParser.parse(decode(content));
+      case PROPERTIES ->
+          PropertiesParser.parse(
+              TextFiles.hasByteOrderMark(content) ? decode(content).getBytes(UTF_8) : content,
+              warnings);
     };
   }
 
   private String decode(byte[] content) {
     try {
-      return this == PROPERTIES
-          ? TextFiles.decodeAllowingLatin1(content, name())
-          : TextFiles.decode(content, name());
+      return TextFiles.decode(content, name());
     } catch (InvalidTextException e) {
       throw new MalformedFile(e.line(), e.reason());
     } catch (IOException e) {

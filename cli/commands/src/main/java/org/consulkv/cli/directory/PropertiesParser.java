@@ -1,17 +1,20 @@
 package org.consulkv.cli.directory;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Properties;
+import java.util.PropertyResourceBundle;
 import java.util.function.Consumer;
 import org.consulkv.base.text.Quoting;
 
-/// Passes one property at a time to [Properties], which reports neither lines nor duplicates, and
-/// does not know that Spring separates documents with `#---`.
+/// Passes the bytes of one property at a time to [PropertyResourceBundle], the JDK's reader for
+/// UTF-8 and ISO 8859-1. It reports neither lines nor duplicates, and does not know that Spring
+/// separates documents with `#---`. The lines here have one character for each byte.
 ///
 /// Threading: confined to one thread.
 final class PropertiesParser {
@@ -27,9 +30,9 @@ final class PropertiesParser {
   }
 
   /// Returns the documents that are not empty.
-  static List<Node> parse(String text, Consumer<String> warnings) {
+  static List<Node> parse(byte[] content, Consumer<String> warnings) {
     var parser = new PropertiesParser(warnings);
-    parser.read(text.lines().iterator());
+    parser.read(new String(content, ISO_8859_1).lines().iterator());
     parser.entries.requireAllFit();
     return List.copyOf(parser.documents);
   }
@@ -60,15 +63,18 @@ final class PropertiesParser {
   }
 
   private void add(int line, String property) {
-    var parsed = new Properties();
+    PropertyResourceBundle parsed;
     try {
-      parsed.load(new StringReader(property));
+      // Without the line break, a last letter in ISO 8859-1 would count as truncated UTF-8.
+      parsed =
+          new PropertyResourceBundle(
+              new ByteArrayInputStream((property + "\n").getBytes(ISO_8859_1)));
     } catch (IOException | IllegalArgumentException e) {
       throw new MalformedFile(line, "\\u needs four hexadecimal digits");
     }
-    for (String name : parsed.stringPropertyNames()) {
+    for (String name : parsed.keySet()) {
       if (entries.add(line)) {
-        put(section, name, new Node.Scalar(line, parsed.getProperty(name, "")));
+        put(section, name, new Node.Scalar(line, parsed.getString(name)));
       }
     }
   }

@@ -8,10 +8,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.StringReader;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -377,6 +379,21 @@ class DirectoryReaderTest {
     Files.writeString(root.resolve("b.yml"), "\uFEFFk: é", StandardCharsets.UTF_16LE);
     Files.writeString(root.resolve("c.json"), "\"é\"", StandardCharsets.UTF_16);
     assertThat(read()).containsExactly("a/k=é", "b/k=é", "c=é");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void readsPropertiesAfterAByteOrderMark(Charset encoding) throws IOException {
+    Files.writeString(root.resolve("a.properties"), "\uFEFFk=é\\\r\n 😀Å\r\n", encoding);
+    assertThat(read()).containsExactly("a/k=é😀Å");
+  }
+
+  @Test
+  void aLineInLatin1DoesNotGarbleTheOthersInUtf8() throws IOException {
+    Path file = root.resolve("a.properties");
+    Files.writeString(file, "# für\nold=ñ\n", StandardCharsets.ISO_8859_1);
+    Files.writeString(file, "new=é", StandardOpenOption.APPEND);
+    assertThat(read()).containsExactly("a/new=é", "a/old=ñ");
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package org.consulkv.base.file;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_32BE;
@@ -12,7 +11,6 @@ import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.PropertyResourceBundle;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
@@ -62,19 +60,11 @@ public final class TextFiles {
     };
   }
 
-  /// Decodes a format that also allows ISO 8859-1, as [PropertyResourceBundle] does: `.properties`,
-  /// and PEM, which ignores the text around its blocks. That class knows no byte order marks, so a
-  /// file that has one is a text like any other.
-  public static String decodeAllowingLatin1(byte[] content, String origin) throws IOException {
-    String bytes = new String(content, ISO_8859_1);
-    if (Stream.of(UTF_8, UTF_16BE, UTF_16LE, UTF_32BE)
-        .anyMatch(it -> bytes.startsWith(new String("\uFEFF".getBytes(it), ISO_8859_1)))) {
-      return decode(content, origin);
-    }
-    // A bundle keeps neither lines nor comments, so it gets the whole file as one value.
-    String value = bytes.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
-    var property = new ByteArrayInputStream(("text=." + value + "\n").getBytes(ISO_8859_1));
-    return new PropertyResourceBundle(property).getString("text").substring(1);
+  /// Whether the content starts with a byte order mark, which the JDK's readers do not know.
+  public static boolean hasByteOrderMark(byte[] content) {
+    return Stream.of(UTF_8, UTF_16BE, UTF_16LE, UTF_32BE)
+        .map("\uFEFF"::getBytes)
+        .anyMatch(mark -> Arrays.equals(mark, Arrays.copyOf(content, mark.length)));
   }
 
   /// Counts the lines of what the library decodes, because its errors have no position.

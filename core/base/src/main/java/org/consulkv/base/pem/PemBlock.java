@@ -1,5 +1,7 @@
 package org.consulkv.base.pem;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -12,10 +14,11 @@ record PemBlock(String label, String content) {
   private static final String BEGIN = "-----BEGIN ";
   private static final String DASHES = "-----";
 
-  /// Returns the complete blocks, and ignores the text around them.
-  static List<PemBlock> in(String text) {
+  /// Returns the complete blocks, and ignores the bytes around them. Blocks are ASCII, to which
+  /// UTF-16 and UTF-32 add only zeros, so the encoding of the file does not matter.
+  static List<PemBlock> in(byte[] file) {
     List<PemBlock> blocks = new ArrayList<>();
-    String[] parts = text.split(BEGIN, -1);
+    String[] parts = new String(file, ISO_8859_1).replace("\0", "").split(BEGIN, -1);
     for (int i = 1; i < parts.length; i++) {
       String label = parts[i].substring(0, Math.max(0, parts[i].indexOf(DASHES)));
       int start = label.length() + DASHES.length();

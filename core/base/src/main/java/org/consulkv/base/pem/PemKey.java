@@ -12,7 +12,6 @@ import java.security.cert.Certificate;
 import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import org.consulkv.base.file.TextFiles;
 
 /// Reads private keys from PEM files: PKCS #8, and the older formats PKCS #1 (RSA) and SEC 1
 /// (elliptic curves). Java supports only PKCS #8, so keys in the older formats are wrapped in it,
@@ -26,11 +25,10 @@ public final class PemKey {
   ///
   /// @throws IOException with the file's name, if the file cannot be read or contains no such key
   public static PrivateKey read(Path file, Certificate certificate) throws IOException {
-    return read(
-        TextFiles.decodeAllowingLatin1(PemStores.read(file), file.toString()), file, certificate);
+    return read(PemStores.read(file), file, certificate);
   }
 
-  static PrivateKey read(String pem, Path file, Certificate certificate) throws IOException {
+  static PrivateKey read(byte[] pem, Path file, Certificate certificate) throws IOException {
     try {
       return parse(pem, file, certificate);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
@@ -70,7 +68,7 @@ public final class PemKey {
     return signature.verify(signed);
   }
 
-  private static PrivateKey parse(String pem, Path file, Certificate certificate)
+  private static PrivateKey parse(byte[] pem, Path file, Certificate certificate)
       throws IOException, GeneralSecurityException {
     PemBlock block =
         PemBlock.in(pem).stream()

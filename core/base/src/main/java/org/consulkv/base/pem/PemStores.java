@@ -24,7 +24,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.TrustManagerFactorySpi;
 import org.consulkv.base.file.Pipes;
-import org.consulkv.base.file.TextFiles;
 import org.consulkv.base.tls.CertificateVerifier;
 
 /// Creates the key and trust managers for TLS from PEM files. Exceptions name the file;
@@ -44,7 +43,7 @@ public final class PemStores {
   /// Like [#keys(Path, Path)], for a key in PEM format that is a part of the file `origin`.
   public static KeyManagerFactory keys(List<Certificate> chain, String key, Path origin)
       throws IOException, GeneralSecurityException {
-    return keys(chain, PemKey.read(key, origin, chain.getFirst()));
+    return keys(chain, PemKey.read(key.getBytes(StandardCharsets.UTF_8), origin, chain.getFirst()));
   }
 
   private static KeyManagerFactory keys(List<Certificate> chain, PrivateKey key)
@@ -66,7 +65,7 @@ public final class PemStores {
       throws IOException, GeneralSecurityException {
     List<Certificate> authorities = new ArrayList<>();
     for (Path file : caFile.isEmpty() ? filesIn(Path.of(caPath)) : List.of(Path.of(caFile))) {
-      authorities.addAll(wellFormed(certificateBlocks(file), _ -> true));
+      authorities.addAll(wellFormed(certificateBlocks(read(file)), _ -> true));
     }
     if (authorities.isEmpty()) {
       throw new IOException("no certificates in " + (caFile.isEmpty() ? caPath : caFile));
@@ -99,7 +98,7 @@ public final class PemStores {
   public static List<Certificate> certificates(Path file) throws IOException {
     List<Certificate> found = new ArrayList<>();
     try {
-      for (PemBlock block : certificateBlocks(file)) {
+      for (PemBlock block : certificateBlocks(read(file))) {
         found.addAll(parse(block.bytes()));
       }
     } catch (CertificateException | IllegalArgumentException e) {
@@ -118,8 +117,7 @@ public final class PemStores {
 
   /// @param wanted selects certificates by their encoding, before they are parsed
   static List<Certificate> authorities(byte[] bundle, Predicate<byte[]> wanted) {
-    String text = new String(bundle, StandardCharsets.ISO_8859_1);
-    return wellFormed(certificateBlocks(bundle, text), wanted);
+    return wellFormed(certificateBlocks(bundle), wanted);
   }
 
   private static List<Certificate> wellFormed(List<PemBlock> blocks, Predicate<byte[]> wanted) {
@@ -135,14 +133,9 @@ public final class PemStores {
     return found;
   }
 
-  private static List<PemBlock> certificateBlocks(Path file) throws IOException {
-    byte[] content = read(file);
-    return certificateBlocks(content, TextFiles.decodeAllowingLatin1(content, file.toString()));
-  }
-
   /// A file without PEM blocks that starts with an ASN.1 sequence is taken as DER.
-  private static List<PemBlock> certificateBlocks(byte[] file, String text) {
-    List<PemBlock> blocks = PemBlock.in(text);
+  private static List<PemBlock> certificateBlocks(byte[] file) {
+    List<PemBlock> blocks = PemBlock.in(file);
     if (blocks.isEmpty() && file.length > 0 && file[0] == 0x30) {
       return List.of(new PemBlock("CERTIFICATE", Base64.getEncoder().encodeToString(file)));
     }

@@ -23,7 +23,8 @@ class TextFilesTest {
       byte[] content = ("\uFEFF" + text).getBytes(encoding);
 
       assertThat(TextFiles.decode(content, "f")).isEqualTo(text);
-      assertThat(TextFiles.decodeAllowingLatin1(content, "f")).isEqualTo(text);
+      assertThat(TextFiles.hasByteOrderMark(content)).isTrue();
+      assertThat(TextFiles.hasByteOrderMark(text.getBytes(UTF_8))).isFalse();
       assertThat(TextFiles.asUtf8(new ByteArrayInputStream(content), "f").readAllBytes())
           .isEqualTo(text.getBytes(UTF_8));
     }
@@ -46,21 +47,5 @@ class TextFilesTest {
 
     assertThatThrownBy(() -> TextFiles.decode(cut, "f"))
         .hasMessageStartingWith("f:2: invalid UTF-16LE");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
-  void propertiesKeepTheirLetters(Charset encoding) throws IOException {
-    for (String text : List.of("", " # ü\r\na=\\\n \\u00fc\\", "a=café")) {
-      assertThat(TextFiles.decodeAllowingLatin1(text.getBytes(encoding), "f")).isEqualTo(text);
-    }
-  }
-
-  @Test
-  void propertiesWithAMarkAreStrict() {
-    byte[] content = "ï»¿a=ü\n".getBytes(ISO_8859_1);
-
-    assertThatThrownBy(() -> TextFiles.decodeAllowingLatin1(content, "f"))
-        .hasMessageStartingWith("f:1: invalid UTF-8");
   }
 }
