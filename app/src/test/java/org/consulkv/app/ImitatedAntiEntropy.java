@@ -81,7 +81,7 @@ final class ImitatedAntiEntropy {
     for (var local : services.entrySet()) {
       JsonNode known = remoteServices.getOrDefault(local.getKey(), json("null"));
       if (differs("service " + local.getKey(), local.getValue(), known, SERVICE, found)) {
-        agent.call("Catalog.Register", registration().<JsonNode>set("Service", local.getValue()));
+        agent.call("Catalog.Register", registration().set("Service", local.getValue()));
       }
     }
     for (var local : checks.entrySet()) {

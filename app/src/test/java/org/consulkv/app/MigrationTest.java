@@ -143,7 +143,7 @@ class MigrationTest {
 
   /// The elements of an answer, without the agent's own node, the recorded token that has expired
   /// since, and the built-in policy that the leader adds to the recorded ones.
-  private static List<JsonNode> elements(String answer) throws IOException {
+  private static List<JsonNode> elements(String answer) {
     JsonNode json = JSON.readTree(answer);
     List<JsonNode> elements = new ArrayList<>();
     (json.isArray() ? json : List.of(json)).forEach(elements::add);
@@ -215,7 +215,7 @@ class MigrationTest {
     }
   }
 
-  private static void fill(Client client) throws IOException {
+  private static void fill(Client client) {
     send(client, "PUT", "kv/a%7D%22%5C/%C3%BC?flags=18446744073709551615", "1");
     send(
         client,

@@ -66,7 +66,7 @@ class ServerWithoutDataTest {
   }
 
   /// The answers to all stale reads of stored data that claim to know something.
-  private static Map<String, String> claims(TestAgent agent) throws IOException {
+  private static Map<String, String> claims(TestAgent agent) {
     JsonNode paths =
         new ObjectMapper().readTree(agent.get("/v1/agent/openapi.json").substring(4)).path("paths");
     Map<String, String> answers = new TreeMap<>();

@@ -57,14 +57,14 @@ class ActivityRoutesTest {
             .formatted(node));
   }
 
-  private JsonNode page(String token, String query) throws IOException {
+  private JsonNode page(String token, String query) {
     RawClient.Answer answer = api.send(token, "GET", "/v1/activity?" + query, "");
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return StreamClient.JSON.readTree(answer.text());
   }
 
   /// The kind, node, service and key of each row.
-  private List<String> rows(String token, String query) throws IOException {
+  private List<String> rows(String token, String query) {
     return page(token, query)
         .path("Rows")
         .valueStream()
@@ -82,7 +82,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void aRowSaysWhatHappenedWhenAndWhy() throws IOException {
+  void aRowSaysWhatHappenedWhenAndWhy() {
     Instant before = Instant.now().minusSeconds(1);
     report("a", "web", "passing");
     report("a", "web", "critical");
@@ -97,7 +97,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void aServiceIncludesItsNodesAndAKeyTheChecksThatItNames() throws IOException {
+  void aServiceIncludesItsNodesAndAKeyTheChecksThatItNames() {
     report("a", "web", "passing");
     report("b", "db", "passing");
     report("b", "cache", "passing");
@@ -114,7 +114,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void aServiceIncludesANodeUntilItsInstanceWasRemoved() throws IOException {
+  void aServiceIncludesANodeUntilItsInstanceWasRemoved() {
     report("a", "web", "passing");
     report("b", "db", "passing");
     long start = page(MANAGEMENT, "").path("Next").asLong();
@@ -130,7 +130,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void omitsTheCredentialsOfAUrlThatAnAgentOfConsulHasReported() throws IOException {
+  void omitsTheCredentialsOfAUrlThatAnAgentOfConsulHasReported() {
     put(
         "catalog/register",
         """
@@ -144,7 +144,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void pagesInBothDirections() throws IOException {
+  void pagesInBothDirections() {
     List.of("a", "b", "c").forEach(service -> report("n", service, "passing"));
     String instances = filter("Kind == instance") + "&node=n&limit=2";
 
@@ -162,7 +162,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void aTokenSeesOnlyTheSubjectsThatItMayRead() throws IOException {
+  void aTokenSeesOnlyTheSubjectsThatItMayRead() {
     report("a", "web", "critical");
     report("a", "db", "critical");
     report("b", "web", "critical");
@@ -184,7 +184,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void onlyOperatorsSeeAnOverloadBecauseItNamesCallers() throws IOException {
+  void onlyOperatorsSeeAnOverloadBecauseItNamesCallers() {
     api.server
         .gateway()
         .execute(Envelope.ofSystem(), new ReportOverload("s", 1, 2, "10.0.0.9"))
@@ -195,7 +195,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void aReaderOfAKeyCannotFindItsSessionsNodeOrNameWithAFilter() throws IOException {
+  void aReaderOfAKeyCannotFindItsSessionsNodeOrNameWithAFilter() {
     report("a", "web", "passing");
     String session =
         StreamClient.JSON
@@ -250,7 +250,7 @@ class ActivityRoutesTest {
   }
 
   @Test
-  void reportsAGapOnlyToReadersThatMissRows() throws IOException {
+  void reportsAGapOnlyToReadersThatMissRows() {
     report("a", "web", "passing");
     long seen = page(MANAGEMENT, "").path("Next").asLong();
 

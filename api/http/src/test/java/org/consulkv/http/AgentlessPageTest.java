@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ class AgentlessPageTest {
         .isEqualTo(200);
   }
 
-  private JsonNode page(String token, String query) throws IOException {
+  private JsonNode page(String token, String query) {
     return StreamClient.JSON.readTree(
         api.send(token, "GET", "/v1/internal/ui/agentless" + query, "").text());
   }
@@ -37,7 +36,7 @@ class AgentlessPageTest {
   }
 
   @Test
-  void pagesAndSearchesWithTheWorstFirst() throws IOException {
+  void pagesAndSearchesWithTheWorstFirst() {
     for (int at = 100; at < 200; at++) {
       register("db", "db-" + at, "passing");
     }
@@ -51,7 +50,7 @@ class AgentlessPageTest {
   }
 
   @Test
-  void neitherListsNorCountsWhatTheTokenMayNotRead() throws IOException {
+  void neitherListsNorCountsWhatTheTokenMayNotRead() {
     assertThat(page(MANAGEMENT, "").get("Exists").asBoolean()).isFalse();
     register("db", "db-1", "critical");
     register("web", "web-1", "passing");

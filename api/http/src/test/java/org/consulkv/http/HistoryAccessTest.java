@@ -53,7 +53,7 @@ class HistoryAccessTest {
     return Base64.getEncoder().encodeToString(value.getBytes(UTF_8));
   }
 
-  private JsonNode send(String method, String path, String body) throws IOException {
+  private JsonNode send(String method, String path, String body) {
     Answer answer = api.send(MANAGEMENT, method, "/v1/" + path, body);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return JSON.readTree(answer.text());
@@ -64,13 +64,13 @@ class HistoryAccessTest {
   }
 
   /// @param id empty to create a policy, or a slash and its ID
-  private String policy(String id, String name, String rules) throws IOException {
+  private String policy(String id, String name, String rules) {
     String body = JSON.writeValueAsString(Map.of("Name", name, "Rules", rules));
     return "/" + send("PUT", "acl/policy" + id, body).path("ID").asString();
   }
 
   /// Replaces one secret and deletes another, and returns an index at which both existed.
-  private long replaceSecrets() throws IOException {
+  private long replaceSecrets() {
     send("PUT", "kv/app/kept", "kept");
     send("PUT", "kv/app/pw", "secret");
     send("PUT", "kv/app/gone", "secret");
@@ -139,7 +139,7 @@ class HistoryAccessTest {
   }
 
   @Test
-  void aReaderGetsAnEarlierStateThatWasStillCurrentWhenItGotAccess() throws IOException {
+  void aReaderGetsAnEarlierStateThatWasStillCurrentWhenItGotAccess() {
     replaceSecrets();
     long proven = api.index();
     send("PUT", "kv/elsewhere", "");
@@ -155,7 +155,7 @@ class HistoryAccessTest {
   }
 
   @Test
-  void aNewWriterSeesAndRestoresOnlyTheKeysThatItMayWrite() throws IOException {
+  void aNewWriterSeesAndRestoresOnlyTheKeysThatItMayWrite() {
     long at = replaceSecrets();
     String token = api.token(READ + "key \"app/gone\" { policy = \"write\" }");
 
@@ -209,7 +209,7 @@ class HistoryAccessTest {
   }
 
   @Test
-  void editsThatGrantNothingKeepTheHistory() throws IOException {
+  void editsThatGrantNothingKeepTheHistory() {
     String policy = policy("", "read", READ);
     String role = send("PUT", "acl/role", "{\"Name\":\"r\"," + READING + "}").path("ID").asString();
     JsonNode token = send("PUT", "acl/token", "{" + ROLE + "}");

@@ -50,11 +50,11 @@ class KeyHealthReadsTest {
     return api.send(MANAGEMENT, "GET", "/v1/" + target, "");
   }
 
-  private JsonNode json(String target) throws IOException {
+  private JsonNode json(String target) {
     return StreamClient.JSON.readTree(get(target).text());
   }
 
-  private List<String> names(String target) throws IOException {
+  private List<String> names(String target) {
     return json(target).findValuesAsString("Key");
   }
 
@@ -63,7 +63,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void passingSelectsKeysInEveryFormOfRead() throws IOException {
+  void passingSelectsKeysInEveryFormOfRead() {
     assertThat(names("kv/p/?recurse&passing")).containsExactly("p/a", "p/c");
     assertThat(names("kv/p/?recurse&passing=false")).hasSize(5);
     assertThat(names("kv-health/p/?recurse&passing")).containsExactly("p/a", "p/c");
@@ -92,7 +92,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void filtersSelectTheStatusAndTheChecks() throws IOException {
+  void filtersSelectTheStatusAndTheChecks() {
     assertThat(names(filter("Health.Status == passing"))).containsExactly("p/a", "p/c");
     assertThat(names(filter("Health.Checks.Missing == true"))).containsExactly("p/d/gone");
     assertThat(names(filter("Health.Checks is empty"))).containsExactly("p/c");
@@ -100,7 +100,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void aKeyIsStartingUntilItsFirstResult() throws IOException {
+  void aKeyIsStartingUntilItsFirstResult() {
     String failed = filter("Health.Status == critical and Health.Starting == false");
     String keyOnly = api.token(KEYS);
     assertThat(api.send(keyOnly, "GET", "/v1/kv/p/own?details", "").text())
@@ -130,7 +130,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void onlyDetailsOfKeysWithChecksHaveHealth() throws IOException {
+  void onlyDetailsOfKeysWithChecksHaveHealth() {
     assertThat(get("kv/p/?recurse&passing").text()).doesNotContain("Health");
     assertThat(get("kv/p/c?details").text()).doesNotContain("Health");
     assertThat(get("kv/p/?recurse&details").text()).doesNotContain("Definition", "Changes");
@@ -140,7 +140,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void listsTheHealthOfAllKeysWithoutValues() throws IOException {
+  void listsTheHealthOfAllKeysWithoutValues() {
     keys.report("p/own", "passing", "200 OK");
 
     JsonNode all = json("kv-health/p/?recurse");
@@ -158,7 +158,7 @@ class KeyHealthReadsTest {
   }
 
   @Test
-  void theSummaryNamesFailingKeysWorstFirst() throws IOException {
+  void theSummaryNamesFailingKeysWorstFirst() {
     assertThat(names("internal/ui/folder-health"))
         .startsWith("p/d/gone")
         .endsWith("p/b")

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import java.io.IOException;
 import java.time.Duration;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.state.history.HistoryCommand;
@@ -46,7 +45,7 @@ class KvRollbackTest {
     return api.send(MANAGEMENT, method, "/v1/" + path, body);
   }
 
-  private JsonNode preview(String scope) throws IOException {
+  private JsonNode preview(String scope) {
     return new ObjectMapper()
         .readTree(send("GET", "kv-rollback/" + scope + "at=" + good, "").text());
   }
@@ -57,7 +56,7 @@ class KvRollbackTest {
   }
 
   @Test
-  void appliesWhatThePreviewShows() throws IOException {
+  void appliesWhatThePreviewShows() {
     JsonNode preview = preview("p/?recurse&");
     assertThat(preview.findValuesAsString("Key")).containsExactly("p/c", "p/a", "p/b");
     assertThat(preview.findValuesAsString("Change"))
@@ -73,7 +72,7 @@ class KvRollbackTest {
   }
 
   @Test
-  void countsTheKeysOfSessionsThatItSkips() throws IOException {
+  void countsTheKeysOfSessionsThatItSkips() {
     String created =
         send(
                 "PUT",
@@ -89,7 +88,7 @@ class KvRollbackTest {
   }
 
   @Test
-  void showsTheEffectsOnLocksTtlsAndChecks() throws IOException {
+  void showsTheEffectsOnLocksTtlsAndChecks() {
     send("PUT", "catalog/register", "{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}");
     String session =
         new ObjectMapper()
@@ -120,8 +119,7 @@ class KvRollbackTest {
     "p/b?, PUT, p/b, 409",
     "p/a?, PUT, p/ab, 200"
   })
-  void refusesARollbackAfterAChangeInItsScope(String scope, String method, String key, int status)
-      throws IOException {
+  void refusesARollbackAfterAChangeInItsScope(String scope, String method, String key, int status) {
     JsonNode preview = preview(scope);
     send(method, "kv/" + key, "later");
     String before = send("GET", "kv/p/?recurse", "").text();
@@ -149,7 +147,7 @@ class KvRollbackTest {
   }
 
   @Test
-  void limitsThePreviewAndCountsAllChanges() throws IOException {
+  void limitsThePreviewAndCountsAllChanges() {
     for (int i = 100; i < 205; i++) {
       send("PUT", "kv/p/d" + i, i < 105 ? "x".repeat(500_000) : "x");
     }

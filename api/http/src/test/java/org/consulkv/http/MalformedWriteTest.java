@@ -240,7 +240,7 @@ class MalformedWriteTest {
   }
 
   /// All variants of the body with one malformed field.
-  private static List<Write> variants(Write write, Breaker breaker) throws IOException {
+  private static List<Write> variants(Write write, Breaker breaker) {
     List<Write> variants = new ArrayList<>();
     JsonNode body = JSON.readTree(write.body());
     visit(body, breaker, () -> variants.add(write.withBody(body.toString())));

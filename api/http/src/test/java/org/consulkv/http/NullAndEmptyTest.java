@@ -193,7 +193,7 @@ class NullAndEmptyTest {
     shows(service.get("Failover"), "Datacenters", list);
   }
 
-  private static void shows(JsonNode object, String name, String expected) throws IOException {
+  private static void shows(JsonNode object, String name, String expected) {
     JsonNode wanted = expected.equals("absent") ? null : JSON.readTree(expected.replace('\'', '"'));
     assertThat(object.get(name)).as(name + " of " + object).isEqualTo(wanted);
   }

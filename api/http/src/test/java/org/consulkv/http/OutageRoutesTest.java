@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import java.io.IOException;
 import java.util.List;
 import org.consulkv.base.check.StartingOutput;
 import org.consulkv.http.listener.RawClient;
@@ -68,11 +67,11 @@ class OutageRoutesTest {
     send("DELETE", "kv/" + key, "");
   }
 
-  private List<String> down() throws IOException {
+  private List<String> down() {
     return down(MANAGEMENT, "");
   }
 
-  private List<String> down(String token, String query) throws IOException {
+  private List<String> down(String token, String query) {
     RawClient.Answer answer = api.send(token, "GET", "/v1/health/outages" + query, "");
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     JsonNode outages = StreamClient.JSON.readTree(answer.text()).path("Outages");
@@ -88,7 +87,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aServiceIsDownFromTheRemovalOfItsLastInstanceUntilOneReturns() throws IOException {
+  void aServiceIsDownFromTheRemovalOfItsLastInstanceUntilOneReturns() {
     register("b", "web", "critical");
     kill("web");
     assertThat(down()).isEmpty();
@@ -104,7 +103,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aRemovalWithoutAFailureIsNoOutage() throws IOException {
+  void aRemovalWithoutAFailureIsNoOutage() {
     register("a", "warns", "warning");
     check("a", "starts", "starts", "critical", StartingOutput.TEXT);
     register("a", "kept", "critical");
@@ -121,7 +120,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aFailedCheckOfTheNodeCounts() throws IOException {
+  void aFailedCheckOfTheNodeCounts() {
     register("a", "web", "passing");
     register("a", "db", "passing");
     check("a", "", "serfHealth", "critical", "dead");
@@ -133,7 +132,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aKeyCountsIfItsFolderHasNoHealthyKeyWithChecks() throws IOException {
+  void aKeyCountsIfItsFolderHasNoHealthyKeyWithChecks() {
     putKey("pool/b", "critical");
     putKey("pool/sub/c", "passing");
     send("PUT", "kv/pool/readme", "");
@@ -149,7 +148,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aKeyThatOnlyLosesItsCheckIsNotDown() throws IOException {
+  void aKeyThatOnlyLosesItsCheckIsNotDown() {
     putKey("pool/a", "critical");
 
     send("PUT", "kv-health/pool/a", "{}");
@@ -158,7 +157,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aDismissalNeedsWritePermissionAndEndsOnlyThePresentOutage() throws IOException {
+  void aDismissalNeedsWritePermissionAndEndsOnlyThePresentOutage() {
     kill("web");
     kill("db");
     killKey("pool/a");
@@ -185,7 +184,7 @@ class OutageRoutesTest {
   }
 
   @Test
-  void aTokenSeesOnlyTheOutagesThatItMayRead() throws IOException {
+  void aTokenSeesOnlyTheOutagesThatItMayRead() {
     kill("web");
     kill("db");
     killKey("one/a");

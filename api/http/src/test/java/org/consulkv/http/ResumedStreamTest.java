@@ -47,7 +47,7 @@ class ResumedStreamTest {
     return closedLater(new StreamClient(api.client(), target + "&token=" + token, NDJSON));
   }
 
-  private JsonNode send(String method, String path, String body) throws IOException {
+  private JsonNode send(String method, String path, String body) {
     RawClient.Answer answer = api.send(RunningApi.MANAGEMENT, method, "/v1/" + path, body);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return StreamClient.JSON.readTree(answer.text());
@@ -66,7 +66,7 @@ class ResumedStreamTest {
   }
 
   /// Writes a key and deletes it, and returns the index before that.
-  private long writeAndDelete() throws IOException {
+  private long writeAndDelete() {
     long before = api.index();
     send("PUT", "kv/app/pw", "x");
     send("DELETE", "kv/app/pw", "");
@@ -183,7 +183,7 @@ class ResumedStreamTest {
     }
   }
 
-  private void writeElsewhereUpTo(long index) throws IOException {
+  private void writeElsewhereUpTo(long index) {
     while (api.index() < index) {
       send("PUT", "kv/elsewhere", "" + api.index());
     }

@@ -3,7 +3,6 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
-import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +33,7 @@ class TroubledChecksTest {
   }
 
   @Test
-  void listsFailingAndFlappingChecksAndCountsTheOthers() throws IOException {
+  void listsFailingAndFlappingChecksAndCountsTheOthers() {
     JsonNode found = StreamClient.JSON.readTree(get(MANAGEMENT).text());
     JsonNode all =
         StreamClient.JSON.readTree(api.send(MANAGEMENT, "GET", "/v1/health/state/any", "").text());
@@ -45,7 +44,7 @@ class TroubledChecksTest {
   }
 
   @Test
-  void neitherListsNorCountsWhatTheTokenMayNotRead() throws IOException {
+  void neitherListsNorCountsWhatTheTokenMayNotRead() {
     RawClient.Answer answer = get(api.token("node \"n\" { policy = \"read\" }"));
     JsonNode found = StreamClient.JSON.readTree(answer.text());
 

@@ -131,7 +131,7 @@ class LoginRoutesTest {
     return method;
   }
 
-  private static JsonNode token(Answer answer) throws IOException {
+  private static JsonNode token(Answer answer) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return new ObjectMapper().readTree(answer.text());
   }

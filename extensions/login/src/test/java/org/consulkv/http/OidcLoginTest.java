@@ -44,13 +44,13 @@ class OidcLoginTest {
     provider.close();
   }
 
-  private Answer putMethod(String name, String config) throws IOException {
+  private Answer putMethod(String name, String config) {
     JsonNode method = JSON.readTree(provider.authMethod(name, REDIRECT));
     method.withObject("/Config").setAll((ObjectNode) JSON.readTree(config));
     return api.send(RunningApi.MANAGEMENT, "PUT", "/v1/acl/auth-method", method.toString());
   }
 
-  private void create(String name, String config) throws IOException {
+  private void create(String name, String config) {
     json(putMethod(name, config));
     String rule =
         JSON.writeValueAsString(
@@ -66,16 +66,16 @@ class OidcLoginTest {
     json(api.send(RunningApi.MANAGEMENT, "PUT", "/v1/acl/binding-rule", rule));
   }
 
-  private static JsonNode json(Answer answer) throws IOException {
+  private static JsonNode json(Answer answer) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return JSON.readTree(answer.text());
   }
 
-  private Answer post(String path, Map<String, ?> body) throws IOException {
+  private Answer post(String path, Map<String, ?> body) {
     return api.send("", "POST", "/v1/acl/" + path, JSON.writeValueAsString(body));
   }
 
-  private URI begin(String method) throws IOException {
+  private URI begin(String method) {
     Answer answer =
         post(
             "oidc/auth-url",
@@ -91,8 +91,7 @@ class OidcLoginTest {
     return URI.create(json(answer).path("AuthURL").asString());
   }
 
-  private Answer callback(String method, Map<String, String> redirect, String nonce)
-      throws IOException {
+  private Answer callback(String method, Map<String, String> redirect, String nonce) {
     return post(
         "oidc/callback",
         Map.of(
@@ -106,7 +105,7 @@ class OidcLoginTest {
             nonce));
   }
 
-  private Answer login(String method) throws IOException {
+  private Answer login(String method) {
     return callback(method, provider.authorize(begin(method)), "n");
   }
 
@@ -115,7 +114,7 @@ class OidcLoginTest {
   }
 
   @Test
-  void createsATokenFromTheClaimsOfIdTokenAndUserInfo() throws IOException {
+  void createsATokenFromTheClaimsOfIdTokenAndUserInfo() {
     JsonNode token = json(login("sso"));
     assertThat(token.at("/ServiceIdentities/0/ServiceName").asString()).isEqualTo("alice");
     assertThat(token.path("Description").asString())
@@ -174,20 +173,20 @@ class OidcLoginTest {
   }
 
   @Test
-  void acceptsAStateOnce() throws IOException {
+  void acceptsAStateOnce() {
     URI url = begin("sso");
     json(callback("sso", provider.authorize(url), "n"));
     assertRefused(callback("sso", provider.authorize(url), "n"), 403, "OIDC state");
   }
 
   @Test
-  void bindsTheStateToItsAuthMethodAndClientNonce() throws IOException {
+  void bindsTheStateToItsAuthMethodAndClientNonce() {
     assertRefused(callback("mfa", provider.authorize(begin("sso")), "n"), 403, "OIDC state");
     assertRefused(callback("sso", provider.authorize(begin("sso")), ""), 403, "ClientNonce");
   }
 
   @Test
-  void refusesACodeThatWasStolenFromAnotherLogin() throws IOException {
+  void refusesACodeThatWasStolenFromAnotherLogin() {
     Map<String, String> redirect = new HashMap<>(provider.authorize(begin("sso")));
     redirect.put("code", provider.authorize(begin("sso")).getOrDefault("code", ""));
     assertRefused(callback("sso", redirect, "n"), 403, "authorization code");
@@ -209,14 +208,13 @@ class OidcLoginTest {
           sub    | "2"     | another user
           groups | ["ops"] | Permission denied
           """)
-  void refusesAnIdTokenWithAWrongClaim(String claim, String value, String reason)
-      throws IOException {
+  void refusesAnIdTokenWithAWrongClaim(String claim, String value, String reason) {
     provider.overrideClaims(Map.of(claim, value));
     assertRefused(login("sso"), 403, reason);
   }
 
   @Test
-  void requestsAndRequiresTheAuthenticationContext() throws IOException {
+  void requestsAndRequiresTheAuthenticationContext() {
     assertThat(begin("mfa").toString()).contains("acr_values=mfa", "scope=openid+email&");
     assertRefused(login("mfa"), 403, "OIDCACRValues");
     provider.overrideClaims(Map.of("acr", "\"mfa\""));
@@ -224,7 +222,7 @@ class OidcLoginTest {
   }
 
   @Test
-  void refusesOtherRedirectsAndBearerTokens() throws IOException {
+  void refusesOtherRedirectsAndBearerTokens() {
     assertRefused(
         post("oidc/auth-url", Map.of("AuthMethod", "sso", "RedirectURI", REDIRECT + "/x")),
         400,
@@ -249,12 +247,12 @@ class OidcLoginTest {
           OIDCClientUsePKCE   | "yes"
           JWKSURL             | "https://idp"
           """)
-  void namesTheInvalidFieldOfAnAuthMethod(String field, String value) throws IOException {
+  void namesTheInvalidFieldOfAnAuthMethod(String field, String value) {
     assertRefused(putMethod("bad", "{\"" + field + "\":" + value + "}"), 500, "Config." + field);
   }
 
   @Test
-  void listsOnlyTheNamesOfOidcMethodsWithoutAToken() throws IOException {
+  void listsOnlyTheNamesOfOidcMethodsWithoutAToken() {
     json(
         api.send(
             RunningApi.MANAGEMENT,
@@ -269,7 +267,7 @@ class OidcLoginTest {
   }
 
   @Test
-  void refusesAHugeCode() throws IOException {
+  void refusesAHugeCode() {
     assertRefused(
         callback("sso", Map.of("state", "s", "code", "x".repeat(40_000)), "n"), 413, "too large");
   }

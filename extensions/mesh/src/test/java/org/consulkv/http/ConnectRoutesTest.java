@@ -62,7 +62,7 @@ class ConnectRoutesTest {
     return json(send(method, target, MANAGEMENT, body));
   }
 
-  private static JsonNode json(Answer answer) throws IOException {
+  private static JsonNode json(Answer answer) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return new ObjectMapper().readTree(answer.text());
   }

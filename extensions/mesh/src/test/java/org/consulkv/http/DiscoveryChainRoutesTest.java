@@ -2,7 +2,6 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +24,7 @@ class DiscoveryChainRoutesTest {
   private final RunningApi api = RunningApi.secured();
 
   @BeforeAll
-  void useHttp() throws IOException {
+  void useHttp() {
     entry(
         "proxy-defaults", "global", "'Config':{'protocol':'http'},'MeshGateway':{'Mode':'local'}");
   }
@@ -35,16 +34,16 @@ class DiscoveryChainRoutesTest {
     api.close();
   }
 
-  private JsonNode call(String method, String target, String body) throws IOException {
+  private JsonNode call(String method, String target, String body) {
     return json(api.send(RunningApi.MANAGEMENT, method, target, body.replace('\'', '"')));
   }
 
-  private static JsonNode json(RawClient.Answer answer) throws IOException {
+  private static JsonNode json(RawClient.Answer answer) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
     return new ObjectMapper().readTree(answer.text());
   }
 
-  private void entry(String kind, String name, String fields) throws IOException {
+  private void entry(String kind, String name, String fields) {
     json(put(kind, name, fields));
   }
 
@@ -53,7 +52,7 @@ class DiscoveryChainRoutesTest {
     return api.send(RunningApi.MANAGEMENT, "PUT", "/v1/config", body.replace('\'', '"'));
   }
 
-  private void split(String name, String first, String second) throws IOException {
+  private void split(String name, String first, String second) {
     entry(
         "service-splitter",
         name,
@@ -62,7 +61,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void flattensNestedSplittersUnlessTheUpstreamUsesTcp() throws IOException {
+  void flattensNestedSplittersUnlessTheUpstreamUsesTcp() {
     entry("service-resolver", "c", "'LoadBalancer':{'Policy':'maglev'}");
     split("b", "b", "c");
     split("a", "b", "a");
@@ -77,7 +76,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void marksOnlyAChainThatLeadsToItsOwnServiceWithoutSettingsAsDefault() throws IOException {
+  void marksOnlyAChainThatLeadsToItsOwnServiceWithoutSettingsAsDefault() {
     entry("service-resolver", "slow", "'ConnectTimeout':'9s'");
     entry("service-resolver", "alias", "'Redirect':{'Service':'plain'}");
     split("halves", "halves", "plain");
@@ -89,7 +88,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void followsRedirectsAndUsesGatewaysOnlyForOtherDatacenters() throws IOException {
+  void followsRedirectsAndUsesGatewaysOnlyForOtherDatacenters() {
     entry(
         "service-resolver",
         "new",
@@ -120,7 +119,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void refusesAChainThatGrowsExponentially() throws IOException {
+  void refusesAChainThatGrowsExponentially() {
     for (int i = 0; i < 15; i++) {
       split("x" + i, "x" + (i + 1), "y" + (i + 1));
       split("y" + i, "x" + (i + 1), "y" + (i + 1));
@@ -130,7 +129,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void summarizesTheReadableUpstreamsDownstreamsAndServicesOfGateways() throws IOException {
+  void summarizesTheReadableUpstreamsDownstreamsAndServicesOfGateways() {
     for (String service :
         List.of(
             "'web'",
@@ -164,7 +163,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void ignoresTheUpstreamsOfServicesThatAreNoProxies() throws IOException {
+  void ignoresTheUpstreamsOfServicesThatAreNoProxies() {
     String proxy =
         "'Proxy':{'DestinationServiceName':'plain','Upstreams':[{'DestinationName':'plain'}]}";
     call(
@@ -190,7 +189,7 @@ class DiscoveryChainRoutesTest {
           e5 | 'ConnectTimeout':'3s' | true
           """)
   void checksTheResolverOfAnExternalServiceWhicheverEntryComesLast(
-      String name, String resolver, String expected) throws IOException {
+      String name, String resolver, String expected) {
     String external = "'ExternalSNI':'example.com'";
     entry("service-defaults", name, external);
     assertThat(put("service-resolver", name, resolver).text()).contains(expected);
@@ -199,7 +198,7 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
-  void refusesAChainThatRepeatsALongNameInManyTargets() throws IOException {
+  void refusesAChainThatRepeatsALongNameInManyTargets() {
     String datacenters =
         IntStream.range(0, 3000).mapToObj(i -> "'dc" + i + "'").collect(Collectors.joining(","));
     entry(

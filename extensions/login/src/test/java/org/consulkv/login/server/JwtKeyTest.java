@@ -155,14 +155,14 @@ class JwtKeyTest {
         .forEach(member -> {
           for (ObjectNode malformed :
               List.of(
-                  valid.deepCopy().<ObjectNode>without(member),
+                  valid.deepCopy().without(member),
                   valid.deepCopy().putNull(member),
                   valid.deepCopy().put(member, 1),
                   valid.deepCopy().put(member, ""),
                   valid.deepCopy().put(member, "!"),
                   valid.deepCopy().put(member, "AQ"),
                   valid.deepCopy().put(member, "_".repeat(4_000)),
-                  valid.deepCopy().<ObjectNode>set(member, JSON.arrayNode()))) {
+                  valid.deepCopy().set(member, JSON.arrayNode()))) {
             assertThat(accepts(token, keySet(malformed, valid))).as("%s", malformed).isTrue();
           }
         });

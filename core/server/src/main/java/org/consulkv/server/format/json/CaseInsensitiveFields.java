@@ -3,6 +3,7 @@ package org.consulkv.server.format.json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +20,12 @@ final class CaseInsensitiveFields {
   private final JsonNode[] values;
   private final @Nullable Map<String, JsonNode> index;
 
-  CaseInsensitiveFields(JsonNode object) {
-    names = new String[object.size()];
+  CaseInsensitiveFields(Set<Map.Entry<String, JsonNode>> fields) {
+    names = new String[fields.size()];
     values = new JsonNode[names.length];
     index = names.length > MAX_UNINDEXED ? new TreeMap<>() : null;
     int count = 0;
-    for (Map.Entry<String, JsonNode> field : object.properties()) {
+    for (Map.Entry<String, JsonNode> field : fields) {
       names[count] = field.getKey();
       values[count++] = field.getValue();
       if (index != null) {

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.BinaryNode;
 import tools.jackson.databind.node.JsonNodeType;
-import tools.jackson.databind.node.NullNode;
 
 /// A JSON object in a request body, read as Go does: field names are not case-sensitive, a missing
 /// or null field has the zero value of its type, and errors say what a field must be.
@@ -27,15 +27,16 @@ public final class JsonObject implements FieldSource {
           "DestinationPartition",
           "DestinationPeer");
 
-  /// An object without fields.
-  public static final JsonObject EMPTY = new JsonObject(NullNode.getInstance(), "");
+  /// An object without fields. It has no node, because the first one initializes `BigDecimal`,
+  /// which delays a start (ADR 0261).
+  public static final JsonObject EMPTY = new JsonObject(Set.of(), "");
 
   private final CaseInsensitiveFields fields;
   private final String path;
 
-  private JsonObject(JsonNode node, String path) {
+  private JsonObject(Set<Map.Entry<String, JsonNode>> fields, String path) {
     this.path = path;
-    this.fields = new CaseInsensitiveFields(node);
+    this.fields = new CaseInsensitiveFields(fields);
   }
 
   /// Reads the object of a whole body; `null` is an empty object.
@@ -43,7 +44,7 @@ public final class JsonObject implements FieldSource {
     if (!node.isObject() && !node.isNull()) {
       throw mismatch(node, "a JSON object");
     }
-    return new JsonObject(node, "");
+    return new JsonObject(node.properties(), "");
   }
 
   /// Refuses unknown fields.
@@ -300,7 +301,7 @@ public final class JsonObject implements FieldSource {
   @Override
   public @Nullable JsonObject object(String name) throws JsonDecodeException {
     JsonNode node = value(name, JsonNodeType.OBJECT, "an object");
-    return node == null ? null : new JsonObject(node, qualified(name));
+    return node == null ? null : new JsonObject(node.properties(), qualified(name));
   }
 
   /// A map of objects; empty if absent.
@@ -339,7 +340,7 @@ public final class JsonObject implements FieldSource {
     }
     for (JsonNode element : node) {
       if (element.isObject()) {
-        objects.add(new JsonObject(element, qualified(name)));
+        objects.add(new JsonObject(element.properties(), qualified(name)));
       } else if (!element.isNull()) {
         throw mismatch(element, name, "a list of objects");
       }

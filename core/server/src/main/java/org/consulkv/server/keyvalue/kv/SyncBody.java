@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.hcl.JsonSyntaxParser;
@@ -69,7 +70,7 @@ final class SyncBody {
               + " bytes (limits.kv_max_value_size)",
           e);
     } catch (JacksonIOException e) {
-      throw notReceived(e.getCause(), memory);
+      throw notReceived(Objects.requireNonNull(e.getCause()), memory);
     } catch (JacksonException e) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "Request decode failed: " + JsonSyntaxParser.reason(e), e);
