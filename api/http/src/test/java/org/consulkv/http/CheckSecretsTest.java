@@ -94,6 +94,28 @@ class CheckSecretsTest {
     }
   }
 
+  /// The history and the activity log keep only both ends of a long output.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HTTP GET http://h/ready?pad=LONG&key=secret: 503 down",
+        "HTTP GET http://u:secretLONGsecret@h/ready: 503 down",
+        "LONG Get 'http://h/ready?key=LONGsecret': 503 down",
+        "HTTP GET http://h/ready?key=LONGsecret: 403 Output: LONGsecret 503 down"
+      })
+  void aShortenedOutputKeepsNoPartOfThem(String output) {
+    String failed =
+        REGISTRATION
+            .replace("warning", "critical")
+            .replaceFirst("HTTP GET [^\"]*", output.replace("LONG", "x".repeat(300)));
+    assertThat(api.send(MANAGEMENT, "PUT", "/v1/catalog/register", failed).status()).isEqualTo(200);
+
+    String reader = api.token(READ_ALL);
+    for (String path : List.of("/v1/health/checks/web?details", "/v1/activity")) {
+      assertThat(get(reader, path)).contains(" ... ", "503 down").doesNotContain("secret");
+    }
+  }
+
   @Test
   void aTransactionOmitsThem() {
     String read =

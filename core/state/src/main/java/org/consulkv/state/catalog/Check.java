@@ -196,7 +196,7 @@ public record Check(
   @SuppressWarnings("ReferenceEquality") // both parts are the same objects if nothing was removed
   public Check withoutSecrets() {
     Definition shown = definition.withoutSecrets();
-    String text = SecretUrls.withoutSecretsIn(output);
+    String text = StatusHistory.withoutSecrets(output);
     if (shown == definition && text == output) {
       return this;
     }

@@ -3,6 +3,8 @@ package org.consulkv.state.catalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.consulkv.base.text.SecretUrls;
 
 /// The last changes of a check's status. Its size is bounded, however often the status changes.
 ///
@@ -22,6 +24,12 @@ public record StatusHistory(List<StatusChange> changes, long count) {
   private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(10);
 
   private static final String ELLIPSIS = " ... ";
+  private static final int HALF = (MAX_OUTPUT_LENGTH - ELLIPSIS.length()) / 2;
+  private static final Pattern FIRST_WORD = Pattern.compile("^[^\\s\"]*+\\s?");
+
+  /// Spares a URL that has reached its query, because [SecretUrls] recognizes its secrets.
+  private static final Pattern LAST_WORD =
+      Pattern.compile("\\s?(?<![^\\s\"])(?![^\\s\"]*://[^\\s\"]*\\?)[^\\s\"]*+\\z");
 
   /// @param timeMillis the leader's wall-clock time, since 1970; 0 if unknown
   /// @param output the check's output at that time; the middle of a long one is left out
@@ -92,10 +100,24 @@ public record StatusHistory(List<StatusChange> changes, long count) {
     if (output.length() <= MAX_OUTPUT_LENGTH) {
       return output;
     }
-    int half = (MAX_OUTPUT_LENGTH - ELLIPSIS.length()) / 2;
-    int end = Character.isLowSurrogate(output.charAt(half)) ? half - 1 : half;
-    int start = output.length() - half;
+    int end = Character.isLowSurrogate(output.charAt(HALF)) ? HALF - 1 : HALF;
+    int start = output.length() - HALF;
     start += Character.isLowSurrogate(output.charAt(start)) ? 1 : 0;
     return output.substring(0, end) + ELLIPSIS + output.substring(start);
+  }
+
+  /// As [SecretUrls#withoutSecretsIn], for a [#shortened] text, which may follow a short prefix.
+  /// Also omits the words at the cut, which may be parts of a URL that nothing marks as such.
+  public static String withoutSecrets(String output) {
+    int tail = output.length() - HALF;
+    tail += output.startsWith(ELLIPSIS, tail - ELLIPSIS.length()) ? 0 : 1; // a surrogate was cut
+    int cut = tail - ELLIPSIS.length();
+    if (cut < HALF - 1 || cut > MAX_OUTPUT_LENGTH || !output.startsWith(ELLIPSIS, cut)) {
+      return SecretUrls.withoutSecretsIn(output);
+    }
+    return SecretUrls.withoutSecretsIn(
+        LAST_WORD.matcher(output.substring(0, cut)).replaceFirst("")
+            + ELLIPSIS
+            + FIRST_WORD.matcher(output.substring(tail)).replaceFirst(""));
   }
 }

@@ -58,4 +58,16 @@ class StatusHistoryTest {
     assertThat(history.status()).hasSizeLessThanOrEqualTo(StatusHistory.MAX_OUTPUT_LENGTH);
     assertThat(history.differsFrom(status)).isFalse();
   }
+
+  @Test
+  void omitsTheWordsAtItsOwnCutOnly() {
+    for (String padding : new String[] {"x", "😀"}) {
+      String url = "GET http://h/?pad=" + padding.repeat(300) + "&key=secret: down";
+      for (String end : new String[] {"", "!"}) {
+        assertThat(StatusHistory.withoutSecrets("expired: " + StatusHistory.shortened(url + end)))
+            .isEqualTo("expired: GET http://h/?... ... down" + end);
+      }
+    }
+    assertThat(StatusHistory.withoutSecrets("disk ... ok")).isEqualTo("disk ... ok");
+  }
 }

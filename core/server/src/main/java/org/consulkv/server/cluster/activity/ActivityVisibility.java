@@ -1,7 +1,6 @@
 package org.consulkv.server.cluster.activity;
 
 import java.util.stream.Stream;
-import org.consulkv.base.text.SecretUrls;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Access;
@@ -12,6 +11,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.Subject;
 import org.consulkv.state.activity.Transition;
+import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.WatchSet;
@@ -86,10 +86,11 @@ final class ActivityVisibility {
   /// The agents of Consul report the whole URL of a check in its output.
   private static Activity withoutCredentials(Activity row) {
     Transition change = row.transition();
-    if (!change.reason().contains("://")) {
+    String reason = StatusHistory.withoutSecrets(change.reason());
+    if (reason.equals(change.reason())) {
       return row;
     }
-    Transition shown = change.because(SecretUrls.withoutCredentialsIn(change.reason()));
+    Transition shown = change.because(reason);
     return new Activity(row.id(), row.index(), row.timeMillis(), row.isPriority(), shown);
   }
 

@@ -7,7 +7,6 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import java.time.Instant;
-import org.consulkv.base.text.SecretUrls;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.catalog.StatusHistory.StatusChange;
@@ -19,7 +18,7 @@ public final class StatusHistoryJson {
       JsonMapping.of(StatusChange.class)
           .computed("Time", TIME, change -> time(change.timeMillis()), OMIT_NULL, NO_FILTER)
           .field("Status")
-          .computed("Output", TEXT, change -> SecretUrls.withoutSecretsIn(change.output()));
+          .computed("Output", TEXT, change -> StatusHistory.withoutSecrets(change.output()));
 
   /// Fields to include in the object of a check.
   public static final JsonMapping<StatusHistory> HISTORY =
