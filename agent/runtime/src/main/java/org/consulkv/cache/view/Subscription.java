@@ -36,17 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps one view up to date. While the view is _followed_, a loop of blocking calls (polls) waits
 /// for changes. Readers that need a more recent answer make calls of their own, which they share.
-/// So several calls can be in flight, to different servers, and be answered in any order.
-///
-/// States:
-///
-/// - Empty: there is no copy. The first answer makes the view idle or live.
-/// - Idle: there is a copy, but nothing keeps it current, so it ages. A successful poll makes it
-///   live, and so does a reader's call to a server with a leader while the view is followed.
-/// - Live: the loop keeps the copy current. It becomes idle when a poll fails or following ends.
-/// - Unconfirmed: [#invalidate] found a live copy outdated. Blocking queries keep waiting on it,
-///   but new readers need an answer from a server. An outdated idle copy is dropped instead.
-/// - Closed: final, after eviction, expiry, shutdown, or a denied or deleted token.
+/// So several calls can be in flight, to different servers, and be answered in any order. Answers,
+/// failed polls and invalidations move the view between the five kinds of [State].
 ///
 /// Invariants:
 ///
@@ -97,15 +88,11 @@ final class Subscription<E> {
   private final SharedCall stale;
   private final SharedCall linearizable;
 
-  private volatile State<E> state = new State<>(null, false, -1, new ChangeSignal());
+  private volatile State<E> state = new Empty<>(new ChangeSignal());
 
   /// The provenance of the latest applied reply. It is kept when the copy is dropped, so that the
   /// next view is not older.
   private volatile Provenance known = Provenance.NONE;
-
-  /// The provenance of the copy that was last invalidated. While the current copy has this
-  /// provenance, it is not served as the stale view.
-  private volatile @Nullable Provenance unconfirmed;
 
   private volatile String token = "";
   private volatile @Nullable BoundedCache<Subscription<?>, Subscription<?>> share;
@@ -124,28 +111,58 @@ final class Subscription<E> {
   private volatile @Nullable Overload overload;
 
   private volatile Rest rest = Rest.IDLE;
-  private volatile boolean closed;
   private final AtomicLong rewinds = new AtomicLong();
   private int waiters;
 
   /// The number of `waiters` that have not asked for a cached answer, and so are not rate limited.
   private int promptWaiters;
 
-  private @Nullable Future<?> poll;
+  private volatile @Nullable Future<?> poll;
 
-  /// @param copy null before the first answer, after an invalidation, and after the end
-  /// @param isLive whether the loop runs, and has a server that has a leader
-  /// @param writes the number of this agent's writes that the view includes
-  /// @param replaced fires when the view or `isLive` changes
-  record State<E>(@Nullable ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal replaced) {
-    @Nullable View<E> view() {
-      return copy == null ? null : copy.view();
+  sealed interface State<E> {
+    /// Fires when the view or [#isLive] changes.
+    ChangeSignal replaced();
+
+    default @Nullable ViewCopy<E> copy() {
+      return null;
     }
 
-    boolean isEmpty() {
-      return copy == null || copy.view().isEmpty();
+    /// Whether the loop runs, and has a server that has a leader.
+    default boolean isLive() {
+      return this instanceof Live;
+    }
+
+    /// The number of this agent's writes that the view includes; -1 if that is unknown.
+    default long writes() {
+      return -1;
+    }
+
+    default @Nullable View<E> view() {
+      return copy() instanceof ViewCopy<E> copy ? copy.view() : null;
+    }
+
+    default boolean isEmpty() {
+      return !(view() instanceof View<E> view) || view.isEmpty();
     }
   }
+
+  /// There is no copy. The first answer makes the view idle or live.
+  record Empty<E>(ChangeSignal replaced) implements State<E> {}
+
+  /// Nothing keeps the copy current, so it ages. A successful poll makes it live, and so does a
+  /// reader's call to a server with a leader while the view is followed.
+  record Idle<E>(ViewCopy<E> copy, long writes, ChangeSignal replaced) implements State<E> {}
+
+  /// The loop keeps the copy current. It becomes idle when a poll fails or following ends.
+  record Live<E>(ViewCopy<E> copy, long writes, ChangeSignal replaced) implements State<E> {}
+
+  /// [#invalidate] found the copy outdated. Blocking queries keep waiting on a live one, but new
+  /// readers need an answer from a server. The state ends when an answer replaces the copy.
+  record Unconfirmed<E>(ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal replaced)
+      implements State<E> {}
+
+  /// Final, after eviction, expiry, shutdown, or a denied or deleted token.
+  record Closed<E>(ChangeSignal replaced) implements State<E> {}
 
   /// The reason why the loop pauses, if a reader may end that pause. A backoff after a failure is
   /// `NONE`, because readers must not shorten it.
@@ -210,16 +227,15 @@ final class Subscription<E> {
   }
 
   /// The copy with its present age; null if there is none that may be used without a server.
-  @SuppressWarnings("ReferenceEquality") // each reply has its own provenance
   @Nullable ViewCopy<E> lastKnown() {
     State<E> now = state;
-    return now.copy == null || now.copy.provenance() == unconfirmed ? null : aged(now);
+    return now instanceof Unconfirmed ? null : aged(now);
   }
 
   private @Nullable ViewCopy<E> aged(State<E> of) {
-    return of.copy != null && of.isLive
-        ? of.copy.currentAt(now() - CachePolicy.DETECTION.toNanos())
-        : of.copy;
+    return of.isLive() && of.copy() instanceof ViewCopy<E> copy
+        ? copy.currentAt(now() - CachePolicy.DETECTION.toNanos())
+        : of.copy();
   }
 
   /// Takes the view from before a restart. Call it before any other method.
@@ -230,7 +246,7 @@ final class Subscription<E> {
     reads = 1;
     known = saved.provenance();
     var copy = ViewCopy.of((View<E>) saved.value(), null, known, savedNanos);
-    state = new State<>(copy, false, -1, new ChangeSignal());
+    state = new Idle<>(copy, -1, new ChangeSignal());
   }
 
   /// Sets the secret, which a view from the disk lacks.
@@ -255,8 +271,7 @@ final class Subscription<E> {
       isForDns = true;
       views.count(this);
     }
-    var counted = share;
-    if (counted != null) {
+    if (share instanceof BoundedCache<Subscription<?>, Subscription<?>> counted) {
       var _ = counted.get(this);
     }
   }
@@ -282,7 +297,7 @@ final class Subscription<E> {
   }
 
   long bytes() {
-    ViewCopy<E> copy = state.copy;
+    ViewCopy<E> copy = state.copy();
     return BASE_BYTES
         + subjectBytes
         + 2L * token.length()
@@ -306,7 +321,7 @@ final class Subscription<E> {
   }
 
   boolean isClosed() {
-    return closed;
+    return state instanceof Closed;
   }
 
   private long now() {
@@ -390,7 +405,7 @@ final class Subscription<E> {
   private CompletableFuture<Duration> round() {
     boolean isLive;
     synchronized (this) {
-      isLive = state.isLive;
+      isLive = state.isLive();
       rest = isFollowed() ? Rest.NONE : Rest.IDLE;
       if (rest == Rest.IDLE) {
         lose(); // an idle view has no waiters to signal
@@ -424,12 +439,12 @@ final class Subscription<E> {
   }
 
   private CompletableFuture<Void> call(Call call) {
-    if (closed) {
+    if (isClosed()) {
       return CompletableFuture.failedFuture(NoViewException.refused("the view was closed"));
     }
     long writes = context.cluster().router().writes();
-    ViewCopy<E> base = state.copy;
-    View<E> view = base == null ? null : base.view();
+    State<E> base = state;
+    View<E> view = base.view();
     CompletableFuture<Reply<Object>> sent =
         context
             .cluster()
@@ -440,13 +455,7 @@ final class Subscription<E> {
       sent.cancel(false);
     }
     boolean isShort = view == null || view.rows().size() <= ViewEncoding.SHORT_ROWS;
-    return sent.whenComplete(
-            (_, failure) -> {
-              dropEndedPoll();
-              if (failure == null) {
-                overload = null;
-              }
-            })
+    return sent.whenComplete((_, failure) -> ended(failure))
         .thenCompose(reply ->
             CompletableFuture.supplyAsync(
                 () -> receive(call, base, writes, reply),
@@ -477,29 +486,23 @@ final class Subscription<E> {
         false);
   }
 
-  /// Drops the future of a completed poll. It would keep the reply in memory, which no budget
-  /// counts.
-  private synchronized void dropEndedPoll() {
-    if (poll != null && poll.isDone()) {
-      poll = null;
-    }
+  /// Drops a completed poll, whose reply no budget counts. A success also ends an overload.
+  private synchronized void ended(@Nullable Throwable failure) {
+    poll = poll != null && poll.isDone() ? null : poll;
+    overload = failure == null ? null : overload;
   }
 
   /// Stores the poll so that it can be cancelled. Returns false if the view has changed or was
   /// closed since the poll was built.
-  private synchronized boolean keepPoll(Future<?> sent, @Nullable ViewCopy<E> base) {
+  private synchronized boolean keepPoll(Future<?> sent, State<E> base) {
     Invariant.check(poll == null || poll.isDone(), "a view has two polls");
     poll = sent;
-    return !closed && isAt(base);
-  }
-
-  private boolean isAt(@Nullable ViewCopy<E> base) {
-    return Objects.equals(state.view(), base == null ? null : base.view());
+    return !isClosed() && Objects.equals(state.view(), base.view());
   }
 
   /// Applies a reply, unless the view has changed since the call started. Returns false if the call
   /// must be repeated: it is a reader's, and the view has not reached the position of its reply.
-  private boolean receive(Call call, @Nullable ViewCopy<E> base, long writes, Reply<?> reply) {
+  private boolean receive(Call call, State<E> base, long writes, Reply<?> reply) {
     context.count(CounterMetric.CACHE_FETCH_SUCCESS, 1);
     context.count(CounterMetric.VIEWS_RECEIVED, reply.bytes());
     wasRefused = false;
@@ -507,8 +510,8 @@ final class Subscription<E> {
     Provenance sent = reply.provenance();
     ViewCopy<E> next =
         ViewCopy.of(
-            ViewEncoding.view(subject, base == null ? null : base.view(), reply),
-            base,
+            ViewEncoding.view(subject, base.view(), reply),
+            base.copy(),
             sent.hasTimelineOf(earlier) ? sent.atLeast(earlier.stateIndex()) : sent,
             now());
     if (next.rowBytes() > context.limitBytes().getAsLong() / 2) {
@@ -522,13 +525,14 @@ final class Subscription<E> {
         throw NoViewException.outage("the server has an obsolete state");
       }
       previous = state;
-      View<E> view = previous.view();
-      boolean applies = isAt(base);
-      if (closed
-          || !(applies || (view != null && view.position().continues(next.view().position())))) {
+      boolean applies = Objects.equals(previous.view(), base.view());
+      ViewCopy<E> kept = applies ? next : previous.copy();
+      if (isClosed()
+          || kept == null
+          || !(applies || kept.view().position().continues(next.view().position()))) {
         return call.isPoll;
       }
-      current = advance(call, applies ? next : Objects.requireNonNull(previous.copy), writes);
+      current = advance(call, kept, writes);
       state = current;
     }
     publish(previous, current, call.isPoll);
@@ -541,18 +545,24 @@ final class Subscription<E> {
       LOG.debug("view was reset, because the servers have a restored or another state");
     }
     known = next.provenance();
-    if (state.copy != null && next.contradicts(state.copy)) {
+    if (state.copy() instanceof ViewCopy<E> old && next.contradicts(old)) {
       rewinds.incrementAndGet();
       views.forgetSelections();
     }
     boolean isLive =
-        state.isLive || call.isPoll || (!known.contact().isLeaderless() && isFollowed());
-    boolean isSame = isLive == state.isLive && next.view().equals(state.view());
-    return new State<>(
-        next,
-        isLive,
-        Math.max(state.writes, call.maxWait.isZero() ? writes : -1),
-        isSame ? state.replaced : new ChangeSignal());
+        state.isLive() || call.isPoll || (!known.contact().isLeaderless() && isFollowed());
+    boolean isSame = isLive == state.isLive() && next.view().equals(state.view());
+    long included = Math.max(state.writes(), call.maxWait.isZero() ? writes : -1);
+    return holding(next, isLive, included, isSame ? state.replaced() : new ChangeSignal());
+  }
+
+  /// Returns the next state with a copy. An outdated copy stays unconfirmed.
+  @SuppressWarnings("ReferenceEquality") // each reply has its own provenance
+  private State<E> holding(ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal signal) {
+    if (state instanceof Unconfirmed<E> old && old.copy.provenance() == copy.provenance()) {
+      return new Unconfirmed<>(copy, isLive, writes, signal);
+    }
+    return isLive ? new Live<>(copy, writes, signal) : new Idle<>(copy, writes, signal);
   }
 
   /// Notifies the readers, and lets the loop continue from the new view.
@@ -562,26 +572,19 @@ final class Subscription<E> {
       views.tokens.received(this);
       views.changed(this);
     }
-    if (!current.replaced.equals(previous.replaced)) {
-      previous.replaced.signal();
+    if (!current.replaced().equals(previous.replaced())) {
+      previous.replaced().signal();
     }
-    if (byPoll) {
-      return;
-    }
-    if (hasChanged) {
+    if (!byPoll && hasChanged) {
       cancelPoll();
     }
-    if (current.isLive && !previous.isLive) {
+    if (!byPoll && current.isLive() && !previous.isLive()) {
       loop.wake();
     }
   }
 
   private void cancelPoll() {
-    Future<?> open;
-    synchronized (this) {
-      open = poll;
-    }
-    if (open != null) {
+    if (poll instanceof Future<?> open) {
       open.cancel(false);
     }
   }
@@ -589,15 +592,19 @@ final class Subscription<E> {
   /// Marks a live view as no longer live, so that it starts to age. Returns the signal that the
   /// caller must fire after releasing the lock.
   private synchronized ChangeSignal lose() {
-    return state.isLive ? interrupt() : new ChangeSignal();
+    return state.isLive() ? interrupt(true) : new ChangeSignal();
   }
 
   /// As [#lose], but also if the view is not live. The signal then wakes the blocking queries that
   /// kept waiting through an outage.
-  private synchronized ChangeSignal interrupt() {
-    State<E> previous = state;
-    state = new State<>(aged(previous), false, previous.writes, new ChangeSignal());
-    return previous.replaced;
+  private synchronized ChangeSignal interrupt(boolean keepsCopy) {
+    ChangeSignal previous = state.replaced();
+    if (keepsCopy && aged(state) instanceof ViewCopy<E> copy) {
+      state = holding(copy, false, state.writes(), new ChangeSignal());
+    } else {
+      state = isClosed() ? new Closed<>(new ChangeSignal()) : new Empty<>(new ChangeSignal());
+    }
+    return previous;
   }
 
   private Throwable failed(Call call, Throwable failure) {
@@ -608,7 +615,7 @@ final class Subscription<E> {
     context.count(CounterMetric.CACHE_FETCH_ERROR, 1);
     String reason = String.valueOf(cause.getMessage());
     if (PermissionDeniedException.isDenial(cause)) {
-      boolean hadCopy = state.copy != null;
+      boolean hadCopy = state.copy() != null;
       close();
       if (hadCopy) {
         views.invalidated();
@@ -622,7 +629,7 @@ final class Subscription<E> {
       refuse(call, cause);
     }
     if (call.isPoll) {
-      (isTemporary ? lose() : interrupt()).signal();
+      (isTemporary ? lose() : interrupt(true)).signal();
     }
     return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
   }
@@ -666,15 +673,14 @@ final class Subscription<E> {
     State<E> now;
     synchronized (this) {
       now = state;
-      if (now.copy == null || !test.isOutdated(key, now.copy.provenance())) {
+      if (!(now.copy() instanceof ViewCopy<E> copy && test.isOutdated(key, copy.provenance()))) {
         return false;
       }
-      unconfirmed = now.copy.provenance();
-      state = new State<>(now.copy, now.isLive, -1, now.replaced);
+      state = new Unconfirmed<>(copy, now.isLive(), -1, now.replaced());
     }
     if (isRevoked) {
       close();
-    } else if (now.isLive) {
+    } else if (now.isLive()) {
       var _ = stale.join();
     } else {
       forget();
@@ -695,18 +701,16 @@ final class Subscription<E> {
 
   /// Drops the copy. Its readers start again.
   private void forget() {
-    State<E> previous;
-    synchronized (this) {
-      previous = state;
-      state = new State<>(null, false, -1, new ChangeSignal());
-    }
+    ChangeSignal replaced = interrupt(false);
     views.changed(this);
-    previous.replaced.signal();
+    replaced.signal();
   }
 
   /// Stops the loop and drops the copy permanently.
   void close() {
-    closed = true;
+    synchronized (this) {
+      state = new Closed<>(state.replaced());
+    }
     loop.close();
     cancelPoll();
     forget();
