@@ -72,15 +72,11 @@ public final class AlertWatch {
   private final String holder;
   private final ReceiverPause pause;
 
-  /// That of the lock while this agent holds it, as far as it knows; otherwise 0.
-  private volatile long lockIndex;
-
+  private volatile Role role;
   private volatile Status status = new Status("", false, null, "", "", false);
 
-  /// The last positions that this agent has stored and reached. Null until it has checked one.
-  private @Nullable AlertProgress stored;
-
-  private @Nullable AlertProgress reached;
+  /// The last position that this agent has tried to store, and whose pause it has thus begun.
+  private @Nullable AlertProgress written;
 
   /// The greatest ID that this agent has seen in a stored position; 0 for none.
   private long highest;
@@ -88,20 +84,38 @@ public final class AlertWatch {
   /// The ID of the last restore before this watch has started; -1 until that is known.
   private long restoreAtStart = -1;
 
-  private String logIndex = "";
-  private long storedNanos;
   private long heartbeatNanos;
-  private long yieldsUntilNanos;
   private int failures;
-
-  /// The messages in a row that this agent has failed to deliver since it took the lock.
-  private int failedMessages;
 
   /// The keys in the last round; null before the first.
   private WatchKeys.@Nullable Content seen;
 
   private String lastDeliveryError = "";
   private String lastError = "";
+
+  private sealed interface Role {}
+
+  /// Holds no lock, and leaves a free one to the others until that time.
+  private record Standby(long yieldsUntilNanos) implements Role {}
+
+  /// Holds the lock, as far as it knows, and has yet to check the position.
+  private record Elected(long lockIndex) implements Role {}
+
+  /// Holds the lock, as far as it knows, and delivers rows from a checked position.
+  private final class Sender implements Role {
+    final long lockIndex;
+    AlertProgress reached;
+    @Nullable AlertProgress stored;
+    long idleWriteNanos = clock.nanos();
+    String logIndex = "";
+    int failedMessages;
+
+    Sender(WatchKeys.Content content) {
+      lockIndex = content.lockIndex();
+      stored = content.position();
+      reached = checked(stored, content.test());
+    }
+  }
 
   /// @param node the name of this agent
   /// @param heartbeatInterval the time between calls of [Host#heartbeat]
@@ -160,7 +174,7 @@ public final class AlertWatch {
     pause = new ReceiverPause(clock);
     keys = new WatchKeys(transport, settings.name());
     holder = settings.node() + " " + Notices.micros(clock.now());
-    yieldsUntilNanos = clock.nanos();
+    role = new Standby(clock.nanos());
     heartbeatNanos = clock.nanos();
   }
 
@@ -176,11 +190,15 @@ public final class AlertWatch {
         new LeaderMonitor(transport, settings.node(), host, pause)::run);
   }
 
+  private boolean holdsLock() {
+    return !(role instanceof Standby);
+  }
+
   private void renewLock() throws InterruptedException {
     while (true) {
       clock.pause(RENEWAL);
       try {
-        if (lockIndex != 0) {
+        if (holdsLock()) {
           keys.renewLock();
         }
       } catch (ClientError _) {
@@ -210,7 +228,9 @@ public final class AlertWatch {
   }
 
   private void failed(ClientError error) throws InterruptedException {
-    logIndex = "";
+    if (role instanceof Sender sender) {
+      sender.logIndex = "";
+    }
     String text = settings.node() + ": " + error.text();
     if (!text.equals(lastError)) {
       lastError = text;
@@ -220,31 +240,26 @@ public final class AlertWatch {
     String time =
         old.isFailing() && old.lastError().equals(text) ? old.errorTime() : clock.now().toString();
     status = new Status(old.sender(), old.isSender(), old.oldestRow(), text, time, true);
-    if (++failures >= MAX_FAILURES && lockIndex != 0) {
-      handOver();
+    if (++failures >= MAX_FAILURES && holdsLock()) {
+      resign();
     }
     clock.pause(Retries.pauseAfter(clock, RETRY, error));
   }
 
-  private void handOver() {
-    resign();
-    yieldsUntilNanos = clock.nanos() + YIELD.toNanos();
-    failures = 0;
-    failedMessages = 0;
-  }
-
-  /// Stores what was delivered, and releases the lock.
+  /// Stores what was delivered, releases the lock, and lets the others go first.
   private void resign() {
-    long held = lockIndex;
     try {
-      if (held != 0) {
-        store();
-        keys.unlock(held);
+      if (role instanceof Sender sender) {
+        store(sender);
+        keys.unlock(sender.lockIndex);
+      } else if (role instanceof Elected(long lockIndex)) {
+        keys.unlock(lockIndex);
       }
     } catch (ClientError e) {
       host.warn("failed to release the lock of a shared watch; it will expire", e.text());
     } finally {
-      lockIndex = 0;
+      role = new Standby(clock.nanos() + YIELD.toNanos());
+      failures = 0;
     }
   }
 
@@ -258,13 +273,15 @@ public final class AlertWatch {
       host.markPositionSeen();
     }
     observePause(content);
-    if (content.holder().equals(holder) && clock.nanos() - yieldsUntilNanos >= 0) {
-      lockIndex = content.lockIndex();
-      send(content);
+    boolean yields = role instanceof Standby(long until) && clock.nanos() - until < 0;
+    if (content.holder().equals(holder) && !yields) {
+      Sender sender = resume(content);
+      if (holdsLock()) {
+        send(sender, content);
+      }
       return;
     }
-    lockIndex = 0;
-    stored = null;
+    role = yields ? role : new Standby(clock.nanos());
     if (content.lockIndex() != 0 && !content.lockExpires()) {
       keys.unlock(content.lockIndex()); // somebody has written it by hand
     } else if (content.lockIndex() != 0) {
@@ -276,7 +293,7 @@ public final class AlertWatch {
       }
       show(content, position, waiting);
       var _ = keys.await(content.index(), STANDBY_WAIT);
-    } else if (clock.nanos() - yieldsUntilNanos >= 0) {
+    } else if (!yields) {
       keys.tryLock(holder);
     } else {
       clock.pause(RETRY);
@@ -290,7 +307,7 @@ public final class AlertWatch {
     seen = content;
     AlertProgress position = content.position();
     if (position != null
-        && !position.equals(reached)
+        && !position.equals(written)
         && (before == null || !position.equals(before.position()))) {
       pause.begin(position.delivery());
     }
@@ -305,7 +322,7 @@ public final class AlertWatch {
     status =
         new Status(
             content.sender(),
-            lockIndex != 0,
+            holdsLock(),
             waiting.isEmpty()
                 ? null
                 : OffsetDateTime.parse(waiting.getFirst().text("Time")).toInstant(),
@@ -314,29 +331,29 @@ public final class AlertWatch {
             error != null && error.lasts());
   }
 
-  private void send(WatchKeys.Content content) throws InterruptedException {
+  /// Continues as the same sender if the keys are as it has left them. Otherwise checks them first.
+  private Sender resume(WatchKeys.Content content) {
     AlertProgress found = content.position();
-    AlertProgress position = reached;
     // It equals `reached` after a write whose response was lost.
-    if (position == null
-        || stored == null
-        || found == null
-        || !(found.equals(stored) || found.equals(position))) {
-      position = checked(found, content.test());
-      reached = position;
-      logIndex = "";
-      stored = found;
-      store();
-    } else {
-      stored = found;
+    if (role instanceof Sender sender
+        && sender.lockIndex == content.lockIndex()
+        && sender.stored != null
+        && (sender.stored.equals(found) || sender.reached.equals(found))) {
+      sender.stored = found;
       if (!lastError.isEmpty()) {
-        store(); // the write of the last round may have failed
+        store(sender); // the write of the last round may have failed
       }
+      return sender;
     }
-    if (lockIndex == 0) {
-      return;
-    }
+    role = holdsLock() ? role : new Elected(content.lockIndex());
+    var sender = new Sender(content);
+    role = sender;
+    store(sender);
+    return sender;
+  }
 
+  private void send(Sender sender, WatchKeys.Content content) throws InterruptedException {
+    AlertProgress position = sender.reached;
     boolean hasNotice = position.gap() != null || content.test() != position.tested();
     Duration remaining = pause.remaining();
     if (remaining.isPositive()) {
@@ -344,29 +361,29 @@ public final class AlertWatch {
       clock.pause(remaining.compareTo(SENDER_WAIT) < 0 ? remaining : SENDER_WAIT);
       return;
     }
-    ActivityPage page = page(position.after(), Delivery.MAX_ROWS, hasNotice ? "" : logIndex);
+    ActivityPage page = page(position.after(), Delivery.MAX_ROWS, hasNotice ? "" : sender.logIndex);
     boolean isHeartbeatDue = clock.nanos() - heartbeatNanos >= 0;
     if ((page.next() != position.after() || isHeartbeatDue) && host.readsNothing()) {
       throw new ClientError("the token of the watch may not read what it should report");
     }
     show(content, position, page.rows());
     List<JsonObject> rows = withNotices(page, position, content.test());
-    logIndex = "";
+    sender.logIndex = "";
     if (rows.isEmpty()) {
-      reached =
+      sender.reached =
           position
               .passed(page.next(), page.hasGap(), content.test())
               .succeeded()
               .with(Delivery.START);
-      logIndex = page.hasMore() ? "" : page.index();
-      if (clock.nanos() - storedNanos > IDLE_WRITES.toNanos()) {
-        store();
+      sender.logIndex = page.hasMore() ? "" : page.index();
+      if (clock.nanos() - sender.idleWriteNanos > 0) {
+        store(sender);
       }
-      show(content, reached, List.of());
-    } else if (pause.remaining().isPositive() || !deliver(rows, page, position, content)) {
+      show(content, sender.reached, List.of());
+    } else if (pause.remaining().isPositive() || !deliver(sender, rows, page, content)) {
       return;
     }
-    if (lockIndex != 0 && isHeartbeatDue) {
+    if (holdsLock() && isHeartbeatDue) {
       heartbeatNanos = clock.nanos() + settings.heartbeatInterval().toNanos();
       host.heartbeat();
     }
@@ -390,11 +407,9 @@ public final class AlertWatch {
 
   /// Sends one message, stores what follows from it, and returns whether it was accepted.
   private boolean deliver(
-      List<JsonObject> waiting,
-      ActivityPage page,
-      AlertProgress position,
-      WatchKeys.Content content)
+      Sender sender, List<JsonObject> waiting, ActivityPage page, WatchKeys.Content content)
       throws InterruptedException {
+    AlertProgress position = sender.reached;
     Outcome outcome = host.deliver(position.delivery().message(waiting), page.index());
     if (!outcome.isAccepted() && Thread.interrupted()) {
       throw new InterruptedException();
@@ -410,35 +425,35 @@ public final class AlertWatch {
       next = next.passed(Math.max(position.after(), last), page.hasGap(), position.tested());
     }
     if (outcome.isAccepted()) {
-      reached = next.succeeded();
-      failedMessages = 0;
+      sender.reached = next.succeeded();
+      sender.failedMessages = 0;
     } else {
-      reached = next.failed(settings.node() + ": " + outcome.error(), clock.now());
-      failedMessages += step.next().isThrottled() ? 0 : 1;
+      sender.reached = next.failed(settings.node() + ": " + outcome.error(), clock.now());
+      sender.failedMessages += step.next().isThrottled() ? 0 : 1;
       if (!outcome.error().equals(lastDeliveryError)) {
         host.warn("a shared watch has failed, and will retry", outcome.error());
       }
     }
     lastDeliveryError = outcome.error();
-    store();
-    show(content, reached, waiting.subList(step.passed(), waiting.size()));
+    store(sender);
+    show(content, sender.reached, waiting.subList(step.passed(), waiting.size()));
     // A notice from another agent would say nothing about the refusal of this one's row.
-    if (failedMessages >= MAX_FAILURES && !step.next().isNaming()) {
-      handOver();
+    if (sender.failedMessages >= MAX_FAILURES && !step.next().isNaming()) {
+      resign();
     }
     return outcome.isAccepted();
   }
 
-  /// Writes the position that was reached, if that differs.
-  private void store() {
-    AlertProgress position = reached;
-    if (position != null && !position.equals(stored)) {
-      if (keys.write(position, lockIndex)) {
-        stored = position;
-        highest = position.after();
-        storedNanos = clock.nanos();
+  /// Writes the position that was reached, if that differs. Stands by if the lock is lost.
+  private void store(Sender sender) {
+    if (!sender.reached.equals(sender.stored)) {
+      written = sender.reached;
+      if (keys.write(sender.reached, sender.lockIndex)) {
+        sender.stored = sender.reached;
+        highest = sender.reached.after();
+        sender.idleWriteNanos = clock.nanos() + IDLE_WRITES.toNanos();
       } else {
-        lockIndex = 0;
+        role = new Standby(clock.nanos());
       }
     }
   }
