@@ -99,6 +99,31 @@ export function historyTests() {
     await see(page, "Rolled back 2 keys");
   });
 
+  browserTest("counts the keys that a rollback skips, and asks without a safety snapshot", async (page, test) => {
+    const { ID } = await agent.put("session/create", { Behavior: "delete" });
+    test.after(() => Promise.all([agent.put(`session/destroy/${ID}`), agent.call("DELETE", "kv/mixed/?recurse")]));
+    await agent.put("kv/mixed/setting", "good");
+    await agent.put("kv/mixed/setting", "bad");
+    await agent.put(`kv/mixed/worker?acquire=${ID}`, "alive");
+    // This agent has no data directory, and so never refuses.
+    const refusal = { status: 409, headers: { "X-Consul-Error-Kind": "no-undo" }, body: "no room in safety-snapshots" };
+    await page.route("**/v1/kv-rollback/**", (request) =>
+      request.request().url().includes("require-undo") ? request.fulfill(refusal) : request.continue(),
+    );
+    await visit(page, "kv/mixed/?tab=changes");
+    await see(page, "3 retained changes");
+    await press(row(page, "setting").first(), "Roll back to before");
+    await see(page.getByRole("dialog"), "This skips 1 key of sessions");
+    await submit(page, "Roll back");
+    await see(page.getByRole("dialog"), "no room in safety-snapshots");
+    assert.equal(await agent.value("mixed/setting"), "bad");
+    await field(page, "Proceed without a safety snapshot").check();
+    await submit(page, "Roll back");
+    await see(page, "Rolled back 1 key");
+    assert.equal(await agent.value("mixed/setting"), "good");
+    assert.equal(await agent.value("mixed/worker"), "alive");
+  });
+
   anonymousTest("shows the history to a reader, without rollback and the names of other tokens", async (page) => {
     await useToken(page, await agent.token("history-reader", 'key_prefix "shop/payments/" { policy = "read" }'));
     await page.goto("#/dc1/kv/shop/payments/config.json/edit?tab=history");
