@@ -138,11 +138,13 @@ final class Subscription<E> {
     }
 
     default @Nullable View<E> view() {
-      return copy() instanceof ViewCopy<E> copy ? copy.view() : null;
+      ViewCopy<E> copy = copy();
+      return copy == null ? null : copy.view();
     }
 
     default boolean isEmpty() {
-      return !(view() instanceof View<E> view) || view.isEmpty();
+      View<E> view = view();
+      return view == null || view.isEmpty();
     }
   }
 
@@ -233,9 +235,10 @@ final class Subscription<E> {
   }
 
   private @Nullable ViewCopy<E> aged(State<E> of) {
-    return of.isLive() && of.copy() instanceof ViewCopy<E> copy
+    ViewCopy<E> copy = of.copy();
+    return of.isLive() && copy != null
         ? copy.currentAt(now() - CachePolicy.DETECTION.toNanos())
-        : of.copy();
+        : copy;
   }
 
   /// Takes the view from before a restart. Call it before any other method.
@@ -271,7 +274,8 @@ final class Subscription<E> {
       isForDns = true;
       views.count(this);
     }
-    if (share instanceof BoundedCache<Subscription<?>, Subscription<?>> counted) {
+    var counted = share;
+    if (counted != null) {
       var _ = counted.get(this);
     }
   }
@@ -545,7 +549,8 @@ final class Subscription<E> {
       LOG.debug("view was reset, because the servers have a restored or another state");
     }
     known = next.provenance();
-    if (state.copy() instanceof ViewCopy<E> old && next.contradicts(old)) {
+    ViewCopy<E> old = state.copy();
+    if (old != null && next.contradicts(old)) {
       rewinds.incrementAndGet();
       views.forgetSelections();
     }
@@ -584,7 +589,8 @@ final class Subscription<E> {
   }
 
   private void cancelPoll() {
-    if (poll instanceof Future<?> open) {
+    Future<?> open = poll;
+    if (open != null) {
       open.cancel(false);
     }
   }
@@ -599,7 +605,8 @@ final class Subscription<E> {
   /// kept waiting through an outage.
   private synchronized ChangeSignal interrupt(boolean keepsCopy) {
     ChangeSignal previous = state.replaced();
-    if (keepsCopy && aged(state) instanceof ViewCopy<E> copy) {
+    ViewCopy<E> copy = aged(state);
+    if (keepsCopy && copy != null) {
       state = holding(copy, false, state.writes(), new ChangeSignal());
     } else {
       state = isClosed() ? new Closed<>(new ChangeSignal()) : new Empty<>(new ChangeSignal());
@@ -673,7 +680,8 @@ final class Subscription<E> {
     State<E> now;
     synchronized (this) {
       now = state;
-      if (!(now.copy() instanceof ViewCopy<E> copy && test.isOutdated(key, copy.provenance()))) {
+      ViewCopy<E> copy = now.copy();
+      if (copy == null || !test.isOutdated(key, copy.provenance())) {
         return false;
       }
       state = new Unconfirmed<>(copy, now.isLive(), -1, now.replaced());
