@@ -70,19 +70,27 @@ public final class HeapSize {
     if (value instanceof String text) {
       return text.isEmpty() ? 0 : 2L * OBJECT_BYTES + bytesOf(text);
     }
-    // Tests for classes are much faster than those for interfaces, and than a switch.
+    // Tests for classes are much faster than those for interfaces. A switch over types is slower
+    // still, and its first use would delay `consul validate`.
     if (value instanceof Record) {
       return SHAPES.get(value.getClass()).of(value);
     }
-    return switch (value) {
-      case null -> 0;
-      case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
-      case byte[] array -> (long) OBJECT_BYTES + array.length;
-      case Map<?, ?> map -> ofEntries(map);
-      case Collection<?> items -> ofAll(items);
-      case Optional<?> optional -> of(optional.orElse(null));
-      default -> OBJECT_BYTES;
-    };
+    if (value == null) {
+      return 0;
+    }
+    if (value instanceof Bytes bytes) {
+      return 2L * OBJECT_BYTES + bytes.length();
+    }
+    if (value instanceof byte[] array) {
+      return (long) OBJECT_BYTES + array.length;
+    }
+    if (value instanceof Map<?, ?> map) {
+      return ofEntries(map);
+    }
+    if (value instanceof Collection<?> items) {
+      return ofAll(items);
+    }
+    return value instanceof Optional<?> optional ? of(optional.orElse(null)) : OBJECT_BYTES;
   }
 
   /// Estimates the memory of a query's result without the rows that it refers to. A text or an
