@@ -251,18 +251,12 @@ final class LocalServices implements AutoCloseable {
             dependencies.identity().nodeId(),
             () -> catalog.view().thenApply(view -> view.node().map(row -> row.id()).orElse("")),
             ownChecks::moveFrom,
-            dependencies.timers(),
-            virtual);
+            dependencies.timers());
     rollback.add(formerNames::close);
     dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
     PeriodicTask copyRemoval =
         LocalCopyRemoval.of(
-            state,
-            registrations,
-            operations,
-            node.server().isPresent(),
-            dependencies.timers(),
-            virtual);
+            state, registrations, operations, node.server().isPresent(), dependencies.timers());
     rollback.add(copyRemoval::close);
     if (config.agentless().enabled()) {
       afterStart(node, dependencies, virtual).execute(copyRemoval::start);
@@ -274,7 +268,7 @@ final class LocalServices implements AutoCloseable {
         runners,
         registrations,
         resumption,
-        CriticalServiceReaper.start(state, registrations, catalog, dependencies.timers(), virtual),
+        CriticalServiceReaper.start(state, registrations, catalog, dependencies.timers()),
         antiEntropy,
         CatalogEntryWatch.start(
             catalog::awaitEntryChange,

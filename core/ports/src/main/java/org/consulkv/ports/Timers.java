@@ -27,6 +27,11 @@ public interface Timers {
     return future;
   }
 
+  /// The threads for background work that blocks. Timers that wrap others must return theirs.
+  default BlockingThreads threads() {
+    return BlockingThreads.VIRTUAL;
+  }
+
   /// Reports a failure of a background task that continues. An agent's timers log and count it.
   default void taskFailed(String name, Throwable cause) {
     AsyncErrors.report(cause);

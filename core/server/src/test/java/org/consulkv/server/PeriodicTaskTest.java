@@ -29,6 +29,78 @@ class PeriodicTaskTest {
             return rounds.getLast();
           });
 
+  private PeriodicTask blocking(PeriodicTask.Work work) {
+    return PeriodicTask.blocking("test", time, Backoff.fixed(SECOND), work);
+  }
+
+  @Test
+  void blockingWorkContinuesWithTheResultOrTheExceptionOfACall() {
+    var result = new CompletableFuture<String>();
+    var failure = new CompletableFuture<String>();
+    List<String> seen = new ArrayList<>();
+    blocking(
+            round -> {
+              seen.add(round.await(() -> result));
+              try {
+                round.await(() -> failure.thenApply(String::trim));
+              } catch (IllegalStateException e) {
+                seen.add("caught");
+              }
+              return HOUR;
+            })
+        .start();
+
+    result.complete("answer");
+    assertThat(seen).containsExactly("answer");
+    failure.completeExceptionally(new IllegalStateException());
+    assertThat(seen).containsExactly("answer", "caught");
+  }
+
+  @Test
+  void stoppedWorkEndsAtOnceAlthoughItCatchesExceptions() {
+    List<String> seen = new ArrayList<>();
+    PeriodicTask sleeper =
+        blocking(round -> {
+          try {
+            round.sleep(HOUR);
+          } catch (RuntimeException e) {
+            seen.add("caught");
+          } finally {
+            seen.add("finally");
+          }
+          seen.add("continued");
+          return HOUR;
+        });
+    sleeper.start();
+
+    sleeper.stop();
+
+    assertThat(seen).containsExactly("finally");
+    assertThat(time.pending()).isZero();
+    assertThat(time.failedTasks()).isEmpty();
+  }
+
+  @Test
+  void aRestartWaitsForTheStoppedRoundWhichMakesNoFurtherCall() {
+    var busy = new CompletableFuture<Boolean>();
+    List<String> seen = new ArrayList<>();
+    PeriodicTask writer =
+        blocking(round -> {
+          seen.add("began");
+          time.threads().await(busy); // as a computation, which does not notice a stop
+          round.await(() -> CompletableFuture.completedFuture(seen.add("called")));
+          return HOUR;
+        });
+    writer.start();
+    writer.stop();
+    writer.start();
+    assertThat(seen).containsExactly("began");
+
+    busy.complete(true);
+
+    assertThat(seen).containsExactly("began", "began", "called");
+  }
+
   @Test
   void reportsEachRoundThatThrowsAndContinues() {
     PeriodicTask.every(

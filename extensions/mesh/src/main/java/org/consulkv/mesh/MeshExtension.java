@@ -99,8 +99,7 @@ public final class MeshExtension implements ApiExtension {
             server.capability(Replication.class),
             agent.cluster().readerOf(agent.config().node().primaryDatacenter()),
             () -> agent.tokens().secret(AgentTokens.Kind.REPLICATION),
-            timers,
-            Thread::startVirtualThread);
+            timers);
     started.start();
     server.onLeadership(_ -> started.wake());
     Metrics metrics = agent.metrics();

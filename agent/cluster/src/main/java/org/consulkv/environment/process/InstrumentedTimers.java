@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.environment.AgentException;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
@@ -42,6 +43,11 @@ public final class InstrumentedTimers implements Timers {
   @Override
   public Scheduled after(Duration delay, Runnable task) {
     return timers.after(delay, task);
+  }
+
+  @Override
+  public BlockingThreads threads() {
+    return timers.threads();
   }
 
   @Override

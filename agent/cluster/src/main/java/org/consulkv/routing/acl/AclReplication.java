@@ -48,10 +48,7 @@ public final class AclReplication {
               .capability(AclResolver.class)
               .connect(new PrimaryTokenCache(primary, server.clock(), timers, settings));
           AclReplicator replicator = server.capability(AclReplicator.class);
-          replicator.connect(
-              primary,
-              () -> tokens.secret(AgentTokens.Kind.REPLICATION),
-              Thread::startVirtualThread);
+          replicator.connect(primary, () -> tokens.secret(AgentTokens.Kind.REPLICATION));
           tokens.onChange(replicator::restart);
         });
   }

@@ -2,14 +2,13 @@ package org.consulkv.registry.agentless;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Gatherers;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.registry.local.LocalService;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.Registrations;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// It asks the servers only while the agent has such services.
 ///
-/// Threading: thread-safe; one round runs at a time, and deregisters on the executor.
+/// Threading: thread-safe; one round runs at a time.
 public final class LocalCopyRemoval {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -37,19 +36,13 @@ public final class LocalCopyRemoval {
   private final Registrations registrations;
   private final Cluster cluster;
   private final boolean server;
-  private final Executor blockingExecutor;
 
   private LocalCopyRemoval(
-      LocalState state,
-      Registrations registrations,
-      Cluster cluster,
-      boolean server,
-      Executor blockingExecutor) {
+      LocalState state, Registrations registrations, Cluster cluster, boolean server) {
     this.state = state;
     this.registrations = registrations;
     this.cluster = cluster;
     this.server = server;
-    this.blockingExecutor = blockingExecutor;
   }
 
   /// Creates a task that is stopped.
@@ -60,35 +53,33 @@ public final class LocalCopyRemoval {
       Registrations registrations,
       Cluster cluster,
       boolean server,
-      Timers timers,
-      Executor blockingExecutor) {
-    var removal = new LocalCopyRemoval(state, registrations, cluster, server, blockingExecutor);
-    return new PeriodicTask(
-        "local_copy_removal", timers, Backoff.fixed(PERIOD), _ -> removal.run());
+      Timers timers) {
+    var removal = new LocalCopyRemoval(state, registrations, cluster, server);
+    return PeriodicTask.blocking("local_copy_removal", timers, Backoff.fixed(PERIOD), removal::run);
   }
 
   /// Retries an outage without a warning, because anti-entropy already logs one.
-  private CompletableFuture<Duration> run() {
+  private Duration run(Round round) {
     List<String> ids =
         state.services().stream()
             .filter(it -> it.origin() == Origin.REMOTE)
             .map(LocalService::id)
             .toList();
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-    for (List<String> batch :
-        ids.stream().gather(Gatherers.windowFixed(Existing.MAX_IDS)).toList()) {
-      done =
-          done.thenCompose(_ ->
-                  cluster.read(
-                      new Existing(batch), CallOptions.of(state.agentToken()).withoutHolding()))
-              .thenAcceptAsync(
-                  found -> found.value().forEach(this::removeCopyOf), blockingExecutor);
+    try {
+      for (List<String> batch :
+          ids.stream().gather(Gatherers.windowFixed(Existing.MAX_IDS)).toList()) {
+        var options = CallOptions.of(state.agentToken()).withoutHolding();
+        round
+            .await(() -> cluster.read(new Existing(batch), options))
+            .value()
+            .forEach(this::removeCopyOf);
+      }
+    } catch (RuntimeException e) {
+      if (!RpcErrors.isOutage(e) && !LogErrors.isNoLeader(e)) {
+        throw e;
+      }
     }
-    return done.thenApply(_ -> PERIOD)
-        .exceptionallyCompose(failure ->
-            RpcErrors.isOutage(failure) || LogErrors.isNoLeader(failure)
-                ? CompletableFuture.completedFuture(PERIOD)
-                : CompletableFuture.failedFuture(failure));
+    return PERIOD;
   }
 
   private void removeCopyOf(Service agentless) {

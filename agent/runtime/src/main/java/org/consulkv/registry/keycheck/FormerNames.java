@@ -8,13 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -33,7 +31,6 @@ public final class FormerNames implements AutoCloseable {
   private static final int FAILURES_BEFORE_WARNING = 10;
 
   private final String node;
-  private final Executor mayBlock;
   private final String id;
   private final Function<String, CompletableFuture<Void>> moveFrom;
   private final Supplier<CompletableFuture<String>> registeredId;
@@ -52,14 +49,12 @@ public final class FormerNames implements AutoCloseable {
       String id,
       Supplier<CompletableFuture<String>> registeredId,
       Function<String, CompletableFuture<Void>> moveFrom,
-      Timers timers,
-      Executor mayBlock) {
-    this.mayBlock = mayBlock;
+      Timers timers) {
     this.node = node;
     this.id = id;
     this.registeredId = registeredId;
     this.moveFrom = moveFrom;
-    task = new PeriodicTask("key_check_rename", timers, Backoff.EVERY_SECOND, _ -> moveNext());
+    task = PeriodicTask.blocking("key_check_rename", timers, Backoff.EVERY_SECOND, this::moveNext);
   }
 
   /// Saves the current name. A file that cannot be read or written prevents no start.
@@ -81,37 +76,26 @@ public final class FormerNames implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<Duration> moveNext() {
+  private Duration moveNext(PeriodicTask.Round round) {
     String former = pending.getFirst();
-    return registeredId
-        .get()
-        .thenCompose(registered ->
-            // Until then, the servers would take the old entry for that of another machine.
-            registered.equals(id)
-                ? moveFrom.apply(former)
-                : CompletableFuture.<Void>failedFuture(
-                    new IllegalStateException(
-                        "this agent is not registered under its new name yet")))
-        .handleAsync(
-            (_, failure) -> {
-              if (failure != null) {
-                if (++failures == FAILURES_BEFORE_WARNING) {
-                  LOG.atWarn()
-                      .addKeyValue("node", former)
-                      .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-                      .log(
-                          "failed to take over key health checks from the previous node name, will"
-                              + " retry");
-                }
-                return failures < FAILURES_BEFORE_WARNING
-                    ? Duration.ofSeconds(1)
-                    : Duration.ofSeconds(10);
-              }
-              pending.removeFirst();
-              save();
-              return pending.isEmpty() ? PeriodicTask.UNTIL_WOKEN : Duration.ZERO;
-            },
-            mayBlock);
+    try {
+      // Until then, the servers would take the old entry for that of another machine.
+      if (!round.await(registeredId).equals(id)) {
+        throw new IllegalStateException("this agent is not registered under its new name yet");
+      }
+      round.await(() -> moveFrom.apply(former));
+    } catch (RuntimeException e) {
+      if (++failures == FAILURES_BEFORE_WARNING) {
+        LOG.atWarn()
+            .addKeyValue("node", former)
+            .addKeyValue("error", e.getMessage())
+            .log("failed to take over key health checks from the previous node name, will retry");
+      }
+      return Duration.ofSeconds(failures < FAILURES_BEFORE_WARNING ? 1 : 10);
+    }
+    pending.removeFirst();
+    save();
+    return pending.isEmpty() ? PeriodicTask.UNTIL_WOKEN : Duration.ZERO;
   }
 
   private List<String> lines() {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Gatherers;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// A check may fail because of an outage of the servers. So while any such time runs, each round
 /// contacts the leader, and all times start again after a round that could not.
 ///
-/// Threading: thread-safe; one round runs at a time, and deregisters on the executor.
+/// Threading: thread-safe; one round runs at a time.
 public final class CriticalServiceReaper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration PERIOD = Duration.ofSeconds(30);
@@ -30,7 +29,6 @@ public final class CriticalServiceReaper implements AutoCloseable {
   private final LocalState state;
   private final Registrations registrations;
   private final Leader leader;
-  private final Executor blockingExecutor;
   private final PeriodicTask task;
 
   /// Whether a round has failed since the times were last started.
@@ -45,55 +43,39 @@ public final class CriticalServiceReaper implements AutoCloseable {
   }
 
   private CriticalServiceReaper(
-      LocalState state,
-      Registrations registrations,
-      Leader leader,
-      Timers timers,
-      Executor blockingExecutor) {
+      LocalState state, Registrations registrations, Leader leader, Timers timers) {
     this.state = state;
     this.registrations = registrations;
     this.leader = leader;
-    this.blockingExecutor = blockingExecutor;
     task =
-        new PeriodicTask("critical_service_reaper", timers, Backoff.fixed(PERIOD), this::run)
-            .on(blockingExecutor)
+        PeriodicTask.blocking("critical_service_reaper", timers, Backoff.fixed(PERIOD), this::run)
             .onFailure(this::failed);
   }
 
   public static CriticalServiceReaper start(
-      LocalState state,
-      Registrations registrations,
-      Leader leader,
-      Timers timers,
-      Executor blockingExecutor) {
-    var reaper = new CriticalServiceReaper(state, registrations, leader, timers, blockingExecutor);
+      LocalState state, Registrations registrations, Leader leader, Timers timers) {
+    var reaper = new CriticalServiceReaper(state, registrations, leader, timers);
     reaper.task.startAfter(PERIOD);
     return reaper;
   }
 
-  private CompletableFuture<Duration> run(PeriodicTask.Round round) {
+  private Duration run(PeriodicTask.Round round) {
     if (!state.awaitsDeregistration()) {
       interrupted = false;
-      return CompletableFuture.completedFuture(PERIOD);
+      return PERIOD;
     }
-    return leader.reach().thenCompose(_ -> deregisterOverdue(round)).thenApply(_ -> PERIOD);
-  }
-
-  private CompletableFuture<?> deregisterOverdue(PeriodicTask.Round round) {
+    round.await(() -> leader.reach());
     if (interrupted) {
       interrupted = false;
       state.restartCriticalTimes();
     }
     List<String> names =
         state.servicesToDeregister(Duration.ZERO).values().stream().distinct().toList();
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
     for (List<String> asked :
         names.stream().gather(Gatherers.windowFixed(HeldServices.MAX_SERVICES)).toList()) {
-      done =
-          done.thenCompose(_ -> leader.held(asked))
-              .thenAcceptAsync(held -> deregister(round, asked, held), blockingExecutor);
+      deregister(round, asked, round.await(() -> leader.held(asked)));
     }
-    return done;
+    return PERIOD;
   }
 
   /// Reads the state again, because a check may have recovered during the call.

@@ -302,7 +302,8 @@ public final class AntiEntropy implements AutoCloseable {
     synchronized (this) {
       due = steps.stream().filter(step -> mayWrite(SyncRound.Lane.of(step))).toList();
     }
-    return SyncRound.perform(state, catalog, due, MAX_CONCURRENT_CHANGES, listener);
+    return SyncRound.perform(
+        state, catalog, timers.threads(), due, MAX_CONCURRENT_CHANGES, listener);
   }
 
   private final class RoundListener implements SyncRound.Listener {

@@ -1,13 +1,9 @@
 package org.consulkv.registry.sync;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
-
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.CatalogItem;
 import org.consulkv.registry.local.CatalogItem.OfCheck;
@@ -46,8 +42,8 @@ import org.slf4j.LoggerFactory;
 /// Invariant: the agent's token only takes instances out of discovery, and puts back those that the
 /// catalog has listed before. Whatever is new needs a token of the service.
 ///
-/// Threading: immutable. One step makes one call at a time.
-record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
+/// Threading: immutable. It blocks on one of its threads, and makes one call at a time.
+record Fallbacks(LocalState state, AntiEntropy.Catalog catalog, BlockingThreads threads) {
   private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
 
   /// The errors that changed nothing, and after which other writes may succeed. A full server still
@@ -69,8 +65,8 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
     return AsyncErrors.cause(error) instanceof ApiException api && api.kind() == kind;
   }
 
-  /// Returns whether the item is synced now. Fails in an outage.
-  CompletableFuture<Boolean> write(SyncStep refused, CatalogItem item) {
+  /// Returns whether the item is synced now. Throws in an outage.
+  boolean write(SyncStep refused, CatalogItem item) {
     if (refused.command() instanceof Deregister removal) {
       List<String> other =
           state.removalTokens(item).stream()
@@ -79,79 +75,65 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
       return withAny(other, removal);
     }
     return switch (item) {
-      case OfNode _ -> completedFuture(false);
-      case OfService(String id) -> removeOutdated(id).thenApply(_ -> false);
-      case OfCheck(String id) ->
-          state
-              .checkWrite(id)
-              .map(write -> check(write, refused))
-              .orElseGet(() -> completedFuture(false));
+      case OfNode _ -> false;
+      case OfService(String id) -> {
+        state.outdatedName(id).ifPresent(name -> accepted(() -> remove(id, name)));
+        yield false;
+      }
+      case OfCheck(String id) -> state.checkWrite(id).map(it -> check(it, refused)).orElse(false);
     };
   }
 
-  private CompletableFuture<Boolean> check(CheckWrite write, SyncStep refused) {
+  /// A check that gets only its status still counts as refused, because its token needs to be
+  /// replaced.
+  private boolean check(CheckWrite write, SyncStep refused) {
+    Check check = write.check();
     List<String> tokens =
         write.tokens().stream()
             .filter(token -> refused.covers().size() > 1 || !token.equals(refused.token()))
             .toList();
-    return withAny(tokens, alone(write.check()))
-        .thenCompose(written -> written ? completedFuture(true) : reportStatus(write));
-  }
-
-  /// The check still counts as refused afterwards, because its token needs to be replaced.
-  private CompletableFuture<Boolean> reportStatus(CheckWrite write) {
-    Check check = write.check();
+    if (withAny(tokens, alone(check))) {
+      return true;
+    }
     if (write.hasFailed()) {
-      return reportFailure(check);
+      accepted(() -> reportFailure(check));
+    } else if (!check.status().equals(Check.CRITICAL) && state.mayRecover(check.id())) {
+      try {
+        threads.await(catalog.recover(check));
+      } catch (RuntimeException e) {
+        logRetry(check, e);
+      }
     }
-    return check.status().equals(Check.CRITICAL) || !state.mayRecover(check.id())
-        ? completedFuture(false)
-        : catalog
-            .recover(check)
-            .thenApply(_ -> false)
-            .exceptionally(error -> {
-              logRetry(check, error);
-              return false;
-            });
+    return false;
   }
 
-  private CompletableFuture<Boolean> reportFailure(Check check) {
-    return accepted(() -> failOrElse(check, () -> reportUnlisted(check))).thenApply(_ -> false);
-  }
-
-  private CompletableFuture<Void> reportUnlisted(Check check) {
+  private void reportFailure(Check check) {
+    if (failIfListed(check)) {
+      return;
+    }
     if (check.serviceId().isEmpty()) {
-      return withdraw(new OfCheck(check.id()), alone(check));
+      withdraw(new OfCheck(check.id()), alone(check));
+      return;
     }
-    return state
-        .markUnlisted(check.id())
-        .map(others -> failAny(others, () -> remove(check.serviceId(), check.serviceName())))
-        .orElseGet(() -> completedFuture(null));
+    Optional<List<Check>> others = state.markUnlisted(check.id());
+    if (others.isPresent() && others.get().stream().noneMatch(this::failIfListed)) {
+      remove(check.serviceId(), check.serviceName());
+    }
   }
 
-  private CompletableFuture<Void> failAny(
-      List<Check> checks, Supplier<CompletableFuture<Void>> ifNoneExists) {
-    Supplier<CompletableFuture<Void>> next = ifNoneExists;
-    for (Check check : checks.reversed()) {
-      Supplier<CompletableFuture<Void>> rest = next;
-      next = () -> failOrElse(check, rest);
+  /// Returns false if the catalog lacks the check. No error fails the round: the check is retried
+  /// with the other refused items.
+  private boolean failIfListed(Check check) {
+    try {
+      threads.await(catalog.fail(check));
+      state.markWithdrawn(new OfCheck(check.id()));
+    } catch (RuntimeException e) {
+      if (isKind(e, ErrorKind.NOT_FOUND)) {
+        return false;
+      }
+      logRetry(check, e);
     }
-    return next.get();
-  }
-
-  /// No error fails the round. The check is retried with the other refused items.
-  private CompletableFuture<Void> failOrElse(
-      Check check, Supplier<CompletableFuture<Void>> ifMissing) {
-    return catalog
-        .fail(check)
-        .thenRun(() -> state.markWithdrawn(new OfCheck(check.id())))
-        .exceptionallyCompose(error -> {
-          if (isKind(error, ErrorKind.NOT_FOUND)) {
-            return ifMissing.get();
-          }
-          logRetry(check, error);
-          return completedFuture(null);
-        });
+    return true;
   }
 
   private static void logRetry(Check check, Throwable error) {
@@ -161,22 +143,16 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
         .log("failed to set the status of the check with the agent token, will retry");
   }
 
-  private CompletableFuture<Boolean> removeOutdated(String id) {
-    return state
-        .outdatedName(id)
-        .map(name -> accepted(() -> remove(id, name)))
-        .orElseGet(() -> completedFuture(false));
-  }
-
-  private CompletableFuture<Void> remove(String id, String name) {
-    return withdraw(new OfService(id), new Deregister(state.node().name(), id, "", name));
+  private void remove(String id, String name) {
+    withdraw(new OfService(id), new Deregister(state.node().name(), id, "", name));
   }
 
   /// Writes with the agent's token. Retries skip this, so that they add nothing to the log.
-  private CompletableFuture<Void> withdraw(CatalogItem item, CatalogCommand command) {
-    return state.isWithdrawn(item)
-        ? completedFuture(null)
-        : catalog.change(command, state.agentToken()).thenRun(() -> state.markWithdrawn(item));
+  private void withdraw(CatalogItem item, CatalogCommand command) {
+    if (!state.isWithdrawn(item)) {
+      threads.await(catalog.change(command, state.agentToken()));
+      state.markWithdrawn(item);
+    }
   }
 
   private Register alone(Check check) {
@@ -184,24 +160,22 @@ record Fallbacks(LocalState state, AntiEntropy.Catalog catalog) {
   }
 
   /// Returns whether the servers have accepted the command with one of the tokens.
-  private CompletableFuture<Boolean> withAny(List<String> tokens, CatalogCommand command) {
-    CompletableFuture<Boolean> written = completedFuture(false);
-    for (String token : tokens) {
-      written =
-          written.thenCompose(done ->
-              done ? completedFuture(true) : accepted(() -> catalog.change(command, token)));
-    }
-    return written;
+  private boolean withAny(List<String> tokens, CatalogCommand command) {
+    return tokens.stream()
+        .anyMatch(token -> accepted(() -> threads.await(catalog.change(command, token))));
   }
 
   /// A rate limit or an overload counts as a refusal here, so the write is retried with the other
   /// refused ones.
-  private static CompletableFuture<Boolean> accepted(Supplier<CompletableFuture<Void>> write) {
-    return AsyncErrors.attempt(write)
-        .thenApply(_ -> true)
-        .exceptionallyCompose(error ->
-            isRefusal(error) || RetryAfter.isLoad(error)
-                ? completedFuture(false)
-                : failedFuture(error));
+  private static boolean accepted(Runnable write) {
+    try {
+      write.run();
+      return true;
+    } catch (RuntimeException e) {
+      if (isRefusal(e) || RetryAfter.isLoad(e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.collection.OrderedKey;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.loop.RetryAfter;
 import org.consulkv.registry.local.CatalogItem;
 import org.consulkv.registry.local.CatalogItem.OfNode;
@@ -28,6 +29,7 @@ final class SyncRound {
 
   private final LocalState state;
   private final AntiEntropy.Catalog catalog;
+  private final Fallbacks fallbacks;
   private final Queue<SyncStep> waiting;
   private final Listener listener;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -65,10 +67,15 @@ final class SyncRound {
   }
 
   private SyncRound(
-      LocalState state, AntiEntropy.Catalog catalog, List<SyncStep> steps, Listener listener) {
+      LocalState state,
+      AntiEntropy.Catalog catalog,
+      BlockingThreads threads,
+      List<SyncStep> steps,
+      Listener listener) {
     this.listener = listener;
     this.state = state;
     this.catalog = catalog;
+    fallbacks = new Fallbacks(state, catalog, threads);
     waiting = new ArrayDeque<>(steps);
   }
 
@@ -76,10 +83,11 @@ final class SyncRound {
   static CompletableFuture<Void> perform(
       LocalState state,
       AntiEntropy.Catalog catalog,
+      BlockingThreads threads,
       List<SyncStep> steps,
       int maxConcurrent,
       Listener listener) {
-    SyncRound round = new SyncRound(state, catalog, steps, listener);
+    SyncRound round = new SyncRound(state, catalog, threads, steps, listener);
     for (int i = 0; i < maxConcurrent; i++) {
       round.runSteps();
     }
@@ -123,34 +131,27 @@ final class SyncRound {
         .thenRun(() -> step.covers().forEach(this::markSynced))
         .exceptionallyCompose(error ->
             Fallbacks.isRefusal(error)
-                ? fallBack(step, error)
+                ? CompletableFuture.runAsync(() -> fallBack(step, error), fallbacks.threads())
                 : CompletableFuture.failedFuture(error));
   }
 
   /// If the step included the node, the token may lack only that permission. The other items then
   /// stay due, and are planned again without it.
-  private CompletableFuture<Void> fallBack(SyncStep step, Throwable refusal) {
-    var fallbacks = new Fallbacks(state, catalog);
+  private void fallBack(SyncStep step, Throwable refusal) {
     boolean hasNode = step.covers().keySet().stream().anyMatch(OfNode.class::isInstance);
     List<CatalogItem> items =
         step.covers().keySet().stream()
             .filter(item -> !hasNode || item instanceof OfNode)
             .sorted(Comparator.comparing(CatalogItem::kind).thenComparing(CatalogItem::id))
             .toList();
-    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     for (CatalogItem item : items) {
       long version = step.version(item);
-      last =
-          last.thenCompose(_ -> fallbacks.write(step, item))
-              .thenAccept(written -> {
-                if (written) {
-                  markSynced(item, version);
-                } else if (listener.refused(state.markRefused(item, version))) {
-                  warnOfRefusal(item, refusal);
-                }
-              });
+      if (fallbacks.write(step, item)) {
+        markSynced(item, version);
+      } else if (listener.refused(state.markRefused(item, version))) {
+        warnOfRefusal(item, refusal);
+      }
     }
-    return last;
   }
 
   private static void warnOfRefusal(CatalogItem item, Throwable refusal) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.membership.ServerInfo;
@@ -18,7 +18,9 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.peer.ServerReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +35,7 @@ import org.slf4j.LoggerFactory;
 /// servers have been added, so a second cluster would need the same number of servers without a
 /// cluster.
 ///
-/// Threading: one round at a time. `roundsToSkip` belongs to the round; the lock guards the other
-/// fields.
+/// Threading: thread-safe; its state is confined to the rounds.
 public final class ClusterBootstrap implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -53,20 +54,14 @@ public final class ClusterBootstrap implements AutoCloseable {
   private final BootstrapClient clusterRpc;
   private final BootstrapVote vote;
   private final BootstrapState bootstrapState;
-  private final Timers timers;
-  private final Executor blockingExecutor;
   private final RandomSource randomSource;
+  private final PeriodicTask task;
   private String lastProgress = "";
-  private boolean running;
-  private Duration pause = PERIOD;
   private int quickRetries;
   private long roundsToSkip;
-  private boolean closed;
-  private @Nullable Scheduled next;
 
   /// @param self this server's node id
   /// @param expect the number of servers to wait for
-  /// @param blockingExecutor runs blocking steps
   ClusterBootstrap(
       String self,
       int expect,
@@ -75,7 +70,6 @@ public final class ClusterBootstrap implements AutoCloseable {
       BootstrapVote vote,
       BootstrapState bootstrapState,
       Timers timers,
-      Executor blockingExecutor,
       RandomSource randomSource) {
     this.self = self;
     this.expect = expect;
@@ -83,9 +77,9 @@ public final class ClusterBootstrap implements AutoCloseable {
     this.clusterRpc = clusterRpc;
     this.vote = vote;
     this.bootstrapState = bootstrapState;
-    this.timers = timers;
-    this.blockingExecutor = blockingExecutor;
     this.randomSource = randomSource;
+    task = PeriodicTask.blocking("cluster_bootstrap", timers, Backoff.fixed(PERIOD), this::run);
+    task.startAfter(PeriodicTask.UNTIL_WOKEN);
   }
 
   /// Starts the bootstrap on this server.
@@ -97,7 +91,6 @@ public final class ClusterBootstrap implements AutoCloseable {
       BootstrapVote vote,
       ServerBootstrapState bootstrapState,
       Timers timers,
-      Executor blockingExecutor,
       RandomSource randomSource) {
     ClusterBootstrap bootstrap =
         new ClusterBootstrap(
@@ -108,7 +101,6 @@ public final class ClusterBootstrap implements AutoCloseable {
             vote,
             bootstrapState,
             timers,
-            blockingExecutor,
             randomSource);
     servers.onChange(bootstrap::startRound);
     bootstrap.startRound();
@@ -118,58 +110,28 @@ public final class ClusterBootstrap implements AutoCloseable {
   /// Starts a round, when the servers have changed and periodically, until this server belongs to a
   /// cluster.
   void startRound() {
-    synchronized (this) {
-      pause = running ? Duration.ZERO : PERIOD;
-      if (closed || running) {
-        return;
+    task.wake();
+  }
+
+  private Duration run(Round round) {
+    try {
+      if (bootstrapState.isBootstrapping()) {
+        addServers(round);
+      } else if (bootstrapState.cluster().isEmpty()
+          && bootstrapState.peers().isEmpty()
+          && expect > 1) {
+        return findServers(round);
+      } else {
+        close(); // a member already, or to be added by others
       }
-      running = true;
-      if (next != null) {
-        next.cancel();
-        next = null;
-      }
+    } catch (RuntimeException e) {
+      logProgress("failed to bootstrap the cluster, will retry", "error", reason(e));
     }
-    blockingExecutor.execute(this::runRound);
-  }
-
-  private void runRound() {
-    AsyncErrors.whenDone(
-        AsyncErrors.attempt(this::nextStep),
-        (_, failure) -> {
-          if (failure != null) {
-            logProgress("failed to bootstrap the cluster, will retry", "error", reason(failure));
-          }
-          scheduleNext();
-        });
-  }
-
-  private CompletableFuture<Void> nextStep() {
-    if (bootstrapState.isBootstrapping()) {
-      return addServers(new HashSet<>());
-    }
-    if (!bootstrapState.cluster().isEmpty() || !bootstrapState.peers().isEmpty() || expect < 2) {
-      close(); // a member already, or to be added by others
-      return CompletableFuture.completedFuture(null);
-    }
-    return findServers();
-  }
-
-  private synchronized void scheduleNext() {
-    running = false;
-    if (!closed) {
-      next = timers.after(pause, this::startRound);
-    }
-  }
-
-  private synchronized void retrySoon() {
-    if (!pause.isZero() && quickRetries < MAX_QUICK_RETRIES) {
-      quickRetries++;
-      pause = QUICK_RETRY_PAUSE;
-    }
+    return PERIOD;
   }
 
   /// Waits for enough servers without a cluster, then requests their votes.
-  private CompletableFuture<Void> findServers() {
+  private Duration findServers(Round round) {
     List<ServerInfo> alive = alive();
     List<ServerInfo> eligible = alive.stream().filter(this::isEligible).toList();
     boolean included = eligible.stream().anyMatch(server -> server.id().equals(self));
@@ -178,128 +140,101 @@ public final class ClusterBootstrap implements AutoCloseable {
           "waiting for servers to bootstrap the cluster",
           "servers",
           eligible.size() + "/" + expect);
-      return CompletableFuture.completedFuture(null);
+      return PERIOD;
     }
     List<ServerInfo> others = alive.stream().filter(server -> !server.id().equals(self)).toList();
-    List<CompletableFuture<Optional<ServerReport>>> reports =
-        others.stream()
-            .map(server ->
-                clusterRpc
-                    .report(server.address())
-                    .thenApply(Optional::of)
-                    .exceptionally(_ -> Optional.empty()))
-            .toList();
-    return all(reports)
-        .thenCompose(_ -> {
-          boolean exists = false;
-          for (int i = 0; i < others.size(); i++) {
-            Optional<ServerReport> report = reports.get(i).join();
-            if (report.isEmpty()) { // a starting server listens before it answers
-              logProgress("waiting for a server to respond", "server", others.get(i).name());
-              retrySoon();
-              return CompletableFuture.completedFuture(null);
-            }
-            exists |= hasLog(report.get());
-          }
-          if (exists) {
-            logProgress("found an existing cluster, waiting to be added", "server", self);
-            return CompletableFuture.completedFuture(null);
-          }
-          return requestVotes(eligible.subList(0, expect));
-        });
-  }
-
-  private CompletableFuture<Void> requestVotes(List<ServerInfo> eligible) {
-    if (!eligible.getFirst().id().equals(self)) {
+    List<Optional<ServerReport>> reports =
+        askAll(
+            round,
+            others,
+            address -> clusterRpc.report(address).thenApply(Optional::of),
+            Optional.empty());
+    int silent = reports.indexOf(Optional.<ServerReport>empty());
+    if (silent >= 0) { // a starting server listens before it answers
+      logProgress("waiting for a server to respond", "server", others.get(silent).name());
+      return quickRetries++ < MAX_QUICK_RETRIES ? QUICK_RETRY_PAUSE : PERIOD;
+    }
+    if (reports.stream().flatMap(Optional::stream).anyMatch(ClusterBootstrap::hasLog)) {
+      logProgress("found an existing cluster, waiting to be added", "server", self);
+    } else if (!eligible.getFirst().id().equals(self)) {
       logProgress(
           "waiting for another server to bootstrap the cluster",
           "server",
           eligible.getFirst().name());
-      return CompletableFuture.completedFuture(null);
-    }
-    if (roundsToSkip > 0) {
+    } else if (roundsToSkip > 0) {
       roundsToSkip--;
-      return CompletableFuture.completedFuture(null);
+    } else if (vote.give(self)) {
+      requestVotes(round, eligible.subList(1, expect));
     }
-    if (!vote.give(self)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    List<ServerInfo> others = eligible.subList(1, eligible.size());
-    List<CompletableFuture<Boolean>> votes =
-        others.stream()
-            .map(server -> clusterRpc.vote(server.address(), self).exceptionally(_ -> false))
-            .toList();
-    return all(votes)
-        .thenComposeAsync(
-            _ -> {
-              boolean all = votes.stream().allMatch(CompletableFuture::join);
-              return all ? startCluster() : releaseVotes(others);
-            },
-            blockingExecutor);
+    return PERIOD;
   }
 
-  private CompletableFuture<Void> startCluster() {
+  private void requestVotes(Round round, List<ServerInfo> others) {
+    if (askAll(round, others, address -> clusterRpc.vote(address, self), false).contains(false)) {
+      // Returns the votes, or two candidates with some votes each would wait for each other.
+      logProgress("not all servers voted for this one, will retry", "servers", "" + expect);
+      roundsToSkip = randomSource.below(MAX_SKIPPED_ROUNDS);
+      vote.release(self);
+      askAll(round, others, address -> clusterRpc.release(address, self), null);
+      return;
+    }
     String cluster = randomSource.uuid().toString();
     logProgress("found the expected number of servers, bootstrapping", "cluster", cluster);
     bootstrapState.startCluster(cluster);
-    return addServers(new HashSet<>());
+    addServers(round);
   }
 
-  /// Returns the votes, or two candidates with some votes each would wait for each other.
-  private CompletableFuture<Void> releaseVotes(List<ServerInfo> others) {
-    logProgress("not all servers voted for this one, will retry", "servers", "" + expect);
-    roundsToSkip = randomSource.below(MAX_SKIPPED_ROUNDS);
-    vote.release(self);
-    return all(
-        others.stream()
-            .map(server -> clusterRpc.release(server.address(), self).exceptionally(_ -> null))
-            .toList());
+  /// Calls the servers concurrently.
+  ///
+  /// @param failed stands for the answer of a call that fails
+  private static <T extends @Nullable Object> List<T> askAll(
+      Round round,
+      List<ServerInfo> servers,
+      Function<InetSocketAddress, CompletableFuture<T>> call,
+      T failed) {
+    return round.await(() ->
+        AsyncErrors.all(
+            servers.stream()
+                .map(it -> call.apply(it.address()).exceptionally(_ -> failed))
+                .toList()));
   }
 
   /// Adds servers until there are enough.
-  ///
-  /// @param refused the servers that could not be added in this round
-  private CompletableFuture<Void> addServers(Set<String> refused) {
-    Set<String> members = new HashSet<>();
-    bootstrapState.peers().stream().filter(Peer::voter).forEach(peer -> members.add(peer.id()));
-    if (members.size() < expect && !bootstrapState.leads()) {
-      return CompletableFuture.completedFuture(null); // another member is the leader and continues
-    }
-    if (members.size() >= expect) {
-      bootstrapState.serve();
-      LOG.atInfo().addKeyValue("cluster", bootstrapState.cluster()).log("cluster bootstrapped");
-      return CompletableFuture.completedFuture(null);
-    }
-    for (ServerInfo server : alive()) {
-      if (isEligible(server) && !members.contains(server.id()) && !refused.contains(server.id())) {
-        return addServer(server)
-            .thenComposeAsync(
-                added -> {
-                  if (!added) {
-                    refused.add(server.id());
-                  }
-                  return addServers(refused); // may write the cluster's identity
-                },
-                blockingExecutor);
+  private void addServers(Round round) {
+    Set<String> refused = new HashSet<>();
+    for (List<String> members = voters(); members.size() < expect; members = voters()) {
+      if (!bootstrapState.leads()) {
+        return; // another member is the leader and continues
+      }
+      Optional<ServerInfo> next = nextServer(members, refused);
+      if (next.isEmpty()) {
+        logProgress(
+            "waiting for servers to join the new cluster",
+            "servers",
+            members.size() + "/" + expect);
+        return;
+      }
+      ServerInfo server = next.get();
+      if (round.await(() -> clusterRpc.adopt(server.address(), bootstrapState.cluster()))) {
+        var peer = new Peer(server.id(), AddressFormat.hostPort(server.address()), true);
+        round.await(() -> bootstrapState.put(peer));
+      } else {
+        logProgress("a server belongs to another cluster", "server", server.name());
+        refused.add(server.id());
       }
     }
-    logProgress(
-        "waiting for servers to join the new cluster", "servers", members.size() + "/" + expect);
-    return CompletableFuture.completedFuture(null);
+    bootstrapState.serve();
+    LOG.atInfo().addKeyValue("cluster", bootstrapState.cluster()).log("cluster bootstrapped");
   }
 
-  private CompletableFuture<Boolean> addServer(ServerInfo server) {
-    InetSocketAddress address = server.address();
-    return clusterRpc
-        .adopt(address, bootstrapState.cluster())
-        .thenCompose(adopted -> {
-          if (!adopted) {
-            logProgress("a server belongs to another cluster", "server", server.name());
-            return CompletableFuture.completedFuture(false);
-          }
-          String host = AddressFormat.hostPort(address);
-          return bootstrapState.put(new Peer(server.id(), host, true)).thenApply(_ -> true);
-        });
+  private List<String> voters() {
+    return bootstrapState.peers().stream().filter(Peer::voter).map(Peer::id).toList();
+  }
+
+  private Optional<ServerInfo> nextServer(List<String> members, Set<String> refused) {
+    return alive().stream()
+        .filter(it -> isEligible(it) && !members.contains(it.id()) && !refused.contains(it.id()))
+        .findFirst();
   }
 
   private List<ServerInfo> alive() {
@@ -322,28 +257,17 @@ public final class ClusterBootstrap implements AutoCloseable {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  private static <T> CompletableFuture<Void> all(List<CompletableFuture<T>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
-  }
-
   /// Logs the progress, without repeating the last message.
   private void logProgress(String message, String key, String value) {
     String progress = message + ": " + key + "=" + value;
-    synchronized (this) {
-      if (progress.equals(lastProgress)) {
-        return;
-      }
+    if (!progress.equals(lastProgress)) {
       lastProgress = progress;
+      LOG.atInfo().addKeyValue(key, value).log(message);
     }
-    LOG.atInfo().addKeyValue(key, value).log(message);
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+  public void close() {
+    task.close();
   }
 }

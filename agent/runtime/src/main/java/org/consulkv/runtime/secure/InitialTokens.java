@@ -2,12 +2,11 @@ package org.consulkv.runtime.secure;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -20,7 +19,6 @@ import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Policy;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// last; if the leader changes before it, the next one continues. A restore of a snapshot that was
 /// never bootstrapped starts it again, because the cluster would have no usable token.
 ///
-/// Threading: one step at a time, on the threads of the timers and the log.
+/// Threading: one step at a time.
 final class InitialTokens {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -72,7 +70,7 @@ final class InitialTokens {
 
   void start() {
     reserveBootstrap(server, managementSecret);
-    new PeriodicTask("initial_tokens", timers, Backoff.EVERY_SECOND, _ -> step()).start();
+    PeriodicTask.blocking("initial_tokens", timers, Backoff.EVERY_SECOND, this::step).start();
   }
 
   /// See [TokenWrites.ReserveBootstrap].
@@ -80,40 +78,34 @@ final class InitialTokens {
     server.gateway().execute(Envelope.ofSystem(), new TokenWrites.ReserveBootstrap(secret)).join();
   }
 
-  private CompletableFuture<Duration> step() {
+  private Duration step(Round round) {
     boolean isDamaged = !server.conditions().health().condition().hasValidState();
     if (server.replica().prefersLeader() || !(isDamaged || server.replica().hasValidState())) {
-      return CompletableFuture.completedFuture(POLL_INTERVAL);
+      return POLL_INTERVAL;
     }
     if (isDamaged || read(new TokenReads.IsBootstrapped())) {
       done.run();
-      return CompletableFuture.completedFuture(DONE_INTERVAL);
+      return DONE_INTERVAL;
     }
     if (!server.leads()) {
-      return CompletableFuture.completedFuture(POLL_INTERVAL);
+      return POLL_INTERVAL;
     }
-    return server
-        .gateway()
-        .read(Envelope.ofSystem(), new TokenReads.IsBootstrapped(), QueryOptions.DEFAULT)
-        .thenCompose(_ -> writeNext())
-        .handle((_, failure) -> stepEnded(failure));
-  }
-
-  private static Duration stepEnded(@Nullable Throwable failure) {
-    if (failure != null) {
+    try {
+      round.await(() ->
+          server
+              .gateway()
+              .read(Envelope.ofSystem(), new TokenReads.IsBootstrapped(), QueryOptions.DEFAULT));
+      if (!read(new TokenReads.IsBootstrapped())
+          && read(new PolicyOperations.Get(Policy.GLOBAL_MANAGEMENT)).isPresent()) {
+        round.await(() -> server.gateway().execute(Envelope.ofSystem(), nextWrite()));
+      }
+      return POLL_INTERVAL;
+    } catch (RuntimeException e) {
       LOG.atWarn()
-          .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+          .addKeyValue("error", e.getMessage())
           .log("failed to create the tokens of -secure, will retry");
+      return Backoff.EVERY_SECOND.pause(1);
     }
-    return failure == null ? POLL_INTERVAL : Backoff.EVERY_SECOND.pause(1);
-  }
-
-  private CompletableFuture<?> writeNext() {
-    if (read(new TokenReads.IsBootstrapped())
-        || read(new PolicyOperations.Get(Policy.GLOBAL_MANAGEMENT)).isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return server.gateway().execute(Envelope.ofSystem(), nextWrite());
   }
 
   private Action<?> nextWrite() {

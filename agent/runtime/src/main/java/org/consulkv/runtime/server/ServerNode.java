@@ -270,7 +270,6 @@ public record ServerNode(
               vote,
               bootstrapState,
               dependencies.timers(),
-              dependencies.resources().blocking(),
               dependencies.randomSource());
         });
   }

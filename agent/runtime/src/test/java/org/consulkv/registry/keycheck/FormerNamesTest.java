@@ -32,8 +32,7 @@ class FormerNamesTest {
                   moved.complete(former + " after " + lookups);
                   return new CompletableFuture<>();
                 },
-                timers,
-                Thread::startVirtualThread)) {
+                timers)) {
       names.start(directory);
       assertThat(moved).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("old after 2");
     }

@@ -123,7 +123,7 @@ public final class SimulatedAgent {
     antiEntropy =
         AntiEntropy.start(
             state, access, time, new SeededRandomSource(2), rounds, () -> 1, SyncIntervals.DEFAULT);
-    var _ = CriticalServiceReaper.start(state, registrations, catalog, time, Runnable::run);
+    var _ = CriticalServiceReaper.start(state, registrations, catalog, time);
     return this;
   }
 

@@ -110,6 +110,7 @@ class SyncRoundTest {
         SyncRound.perform(
             state,
             new FixedAnswerClient(CompletableFuture.failedFuture(refusal)),
+            time.threads(),
             steps,
             1,
             listener);
@@ -119,7 +120,9 @@ class SyncRoundTest {
   }
 
   private void sync(CompletableFuture<Void> answer) {
-    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1, listener);
+    var _ =
+        SyncRound.perform(
+            state, new FixedAnswerClient(answer), time.threads(), List.of(STEP), 1, listener);
   }
 
   private void assertLogged(String message, String details) {

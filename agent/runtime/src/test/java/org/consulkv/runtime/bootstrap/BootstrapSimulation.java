@@ -103,8 +103,7 @@ final class BootstrapSimulation {
     }
 
     private ClusterBootstrap clusterBootstrap() {
-      return new ClusterBootstrap(
-          id, expect, this::seen, this, vote, this, time, Runnable::run, randomSource);
+      return new ClusterBootstrap(id, expect, this::seen, this, vote, this, time, randomSource);
     }
 
     void start() {

@@ -6,17 +6,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Repeats work in rounds, one at a time. No failure ends it: a round that throws, or whose future
 /// fails, is reported to [Timers#taskFailed], and the next one follows after a backoff, which
-/// honours [RetryAfter].
+/// honours [RetryAfter]. Background work is [#blocking].
 ///
 /// Threading: thread-safe once configured; guarded by its own lock, which is not held while work or
-/// callbacks run. A round that was stopped may still be running when a new one starts.
+/// callbacks run. A stopped round of [AsyncWork] may still be running when a new one starts.
 public final class PeriodicTask implements AutoCloseable {
   /// A pause without a timer. See [#wake] and [Round#endPause].
   public static final Duration UNTIL_WOKEN = ChronoUnit.FOREVER.getDuration();
@@ -24,7 +26,7 @@ public final class PeriodicTask implements AutoCloseable {
   private final String name;
   private final Timers timers;
   private final Backoff backoff;
-  private final Work work;
+  private final AsyncWork work;
   private @Nullable Executor executor;
   private ObjIntConsumer<Throwable> failureListener = (_, _) -> {};
 
@@ -35,9 +37,17 @@ public final class PeriodicTask implements AutoCloseable {
   private boolean woken;
   private boolean closed;
 
-  /// The work of one round.
+  /// The work of one round, on a thread of its own. It never overlaps with an earlier round.
   @FunctionalInterface
   public interface Work {
+    /// Returns the pause before the next round. It waits with [Round#await] and [Round#sleep].
+    Duration run(Round round);
+  }
+
+  /// A round that begins on the thread that starts or wakes the task, for work in which hand-overs
+  /// count: waiting queries, Raft, gossip and the expiry of TTLs.
+  @FunctionalInterface
+  public interface AsyncWork {
     /// Returns the pause before the next round. It may block only with [PeriodicTask#on].
     CompletableFuture<Duration> run(Round round);
   }
@@ -45,11 +55,28 @@ public final class PeriodicTask implements AutoCloseable {
   /// Creates a task that is stopped.
   ///
   /// @param name a constant in snake case, for the log and as the label of a metric
-  public PeriodicTask(String name, Timers timers, Backoff backoff, Work work) {
+  public PeriodicTask(String name, Timers timers, Backoff backoff, AsyncWork work) {
     this.name = name;
     this.timers = timers;
     this.backoff = backoff;
     this.work = work;
+  }
+
+  /// Creates a stopped task whose rounds run on [Timers#threads].
+  public static PeriodicTask blocking(String name, Timers timers, Backoff backoff, Work work) {
+    var lastTurn = new AtomicReference<>(CompletableFuture.completedFuture(true));
+    return new PeriodicTask(
+        name,
+        timers,
+        backoff,
+        round -> {
+          var turn = new CompletableFuture<Boolean>();
+          return lastTurn
+              .getAndSet(turn)
+              .thenApplyAsync(
+                  _ -> round.isCurrent() ? work.run(round) : UNTIL_WOKEN, timers.threads())
+              .whenComplete((_, _) -> turn.complete(true));
+        });
   }
 
   /// Creates a stopped task with the same pause after every round, also after a failed one.
@@ -76,7 +103,7 @@ public final class PeriodicTask implements AutoCloseable {
     return this;
   }
 
-  /// Starts with a round on this thread. Does nothing if the task is started or closed.
+  /// Starts with a round. Does nothing if the task is started or closed.
   public void start() {
     open().ifPresent(this::runAfter);
   }
@@ -86,7 +113,7 @@ public final class PeriodicTask implements AutoCloseable {
     open().ifPresent(round -> schedule(round, pause));
   }
 
-  /// Runs a round now on this thread, or directly after the running one. Does nothing if stopped.
+  /// Runs a round now, or directly after the running one. Does nothing if stopped.
   public void wake() {
     Round round = current();
     if (round != null) {
@@ -192,6 +219,9 @@ public final class PeriodicTask implements AutoCloseable {
     }
   }
 
+  /// Ends the work of a stopped round. It is no exception, so that work does not catch it.
+  private static final class Stopped extends Error {}
+
   /// One run of the work and the pause after it. It ends with the next round, or with a stop.
   ///
   /// Threading: as its task.
@@ -214,6 +244,33 @@ public final class PeriodicTask implements AutoCloseable {
     /// Whether this round has not ended. Check it before you use a late answer.
     public boolean isCurrent() {
       return equals(current());
+    }
+
+    /// Makes a call and returns its result. If the task is stopped before or during the call, the
+    /// [Work] ends here, and only its `finally` blocks run.
+    public <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> call) {
+      requireCurrent();
+      CompletableFuture<T> result = call.get();
+      timers.threads().await(CompletableFuture.anyOf(result, ended).handle((_, _) -> true));
+      requireCurrent();
+      return timers.threads().await(result);
+    }
+
+    /// Like [#await], for a pause that [PeriodicTask#wake] does not shorten. A pause of zero lets
+    /// other virtual threads run.
+    public void sleep(Duration pause) {
+      var over = new CompletableFuture<Boolean>();
+      try {
+        await(() -> timers.completeOnTimeout(over, true, pause));
+      } finally {
+        over.complete(true); // cancels the timer
+      }
+    }
+
+    private void requireCurrent() {
+      if (!isCurrent()) {
+        throw new Stopped();
+      }
     }
 
     /// Cancels a call or a watch when this round ends; at once if it has ended.

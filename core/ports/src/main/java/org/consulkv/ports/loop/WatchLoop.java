@@ -12,7 +12,7 @@ import org.consulkv.ports.Timers;
 ///
 /// Threading: one query at a time. The listener gets a late answer on the executor of the task, or
 /// without one on the thread that completes the query.
-public final class WatchLoop<T> implements PeriodicTask.Work {
+public final class WatchLoop<T> implements PeriodicTask.AsyncWork {
   private final LongFunction<CompletableFuture<T>> query;
   private final Function<T, Next> listener;
   private volatile long index;

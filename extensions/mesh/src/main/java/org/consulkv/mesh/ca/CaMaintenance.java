@@ -2,8 +2,6 @@ package org.consulkv.mesh.ca;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -14,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// Creates the authority and keeps it up to date while this server leads. In a secondary
 /// datacenter, it watches the roots of the primary one.
 ///
-/// Threading: one round at a time, on the executor.
+/// Threading: one round at a time.
 public final class CaMaintenance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server.connect");
   private static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -35,23 +33,12 @@ public final class CaMaintenance implements AutoCloseable {
 
   /// @param primary empty in the primary datacenter
   public CaMaintenance(
-      ServiceAuthority authority,
-      Optional<CaClient> primary,
-      Creation creation,
-      Timers timers,
-      Executor mayBlock) {
-
+      ServiceAuthority authority, Optional<CaClient> primary, Creation creation, Timers timers) {
     this.authority = authority;
     this.primary = primary;
     this.creation = creation;
-
     task =
-        new PeriodicTask(
-                "ca_maintenance",
-                timers,
-                BACKOFF,
-                round -> CompletableFuture.completedFuture(maintain(round)))
-            .on(mayBlock)
+        PeriodicTask.blocking("ca_maintenance", timers, BACKOFF, this::maintain)
             .onFailure((cause, _) -> failed(cause));
   }
 
@@ -73,7 +60,8 @@ public final class CaMaintenance implements AutoCloseable {
       authority.maintain();
       return INTERVAL;
     }
-    ServiceCa remote = primary.get().roots(round.followsSuccess() ? primaryIndex : 0).join();
+    ServiceCa remote =
+        round.await(() -> primary.get().roots(round.followsSuccess() ? primaryIndex : 0));
     authority.follow(remote);
     primaryIndex = remote.modifyIndex();
     return WATCH_PAUSE;

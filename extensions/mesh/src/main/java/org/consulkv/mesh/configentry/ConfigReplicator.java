@@ -2,13 +2,12 @@ package org.consulkv.mesh.configentry;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.Replication;
 import org.consulkv.server.engine.operation.RemoteReader;
@@ -42,28 +41,23 @@ public final class ConfigReplicator implements AutoCloseable {
   private final RemoteReader primary;
   private final Supplier<String> token;
   private final PeriodicTask task;
-  private final Executor worker;
-  private volatile boolean upToDate;
+  private boolean upToDate;
   private volatile boolean healthy;
   private volatile long index;
 
   /// @param token returns the secret of the replication token; empty if there is none
-  /// @param worker hashes the entries
   public ConfigReplicator(
       LocalReplica local,
       Replication replication,
       RemoteReader primary,
       Supplier<String> token,
-      Timers timers,
-      Executor worker) {
+      Timers timers) {
     this.local = local;
     this.replication = replication;
     this.primary = primary;
     this.token = token;
-
-    this.worker = worker;
     task =
-        new PeriodicTask("config_replication", timers, BACKOFF, this::replicate)
+        PeriodicTask.blocking("config_replication", timers, BACKOFF, this::replicate)
             .onFailure((cause, _) -> failed(cause));
   }
 
@@ -86,29 +80,33 @@ public final class ConfigReplicator implements AutoCloseable {
     return index;
   }
 
-  private CompletableFuture<Duration> replicate(PeriodicTask.Round round) {
+  private Duration replicate(Round round) {
     if (!local.leads()) {
       healthy = false;
-      return CompletableFuture.completedFuture(LEADER_POLL);
+      return LEADER_POLL;
     }
-    boolean blocks = round.followsSuccess() && healthy && upToDate;
-    return CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
-        .thenCompose(digest ->
-            primary.read(new CompareEntries(digest), token.get(), RemoteReader.comparing(blocks)))
-        .thenComposeAsync(this::apply, worker)
-        .thenApply(this::succeeded);
+    var read = new CompareEntries(ConfigDigest.of(local.reads().snapshot()));
+    var options = RemoteReader.comparing(round.followsSuccess() && healthy && upToDate);
+    Indexed<Replicate> changes = round.await(() -> primary.read(read, token.get(), options));
+    apply(round, changes.value());
+    healthy = true;
+    upToDate = changes.value().isEmpty();
+    if (upToDate) {
+      index = changes.index();
+    }
+    return PAUSE;
   }
 
-  private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
-    Replicate command = withMarker(changes.value());
-    if (command.isEmpty() || !task.isStarted()) {
-      return CompletableFuture.completedFuture(changes);
+  private void apply(Round round, Replicate changes) {
+    Replicate command = withMarker(changes);
+    if (command.isEmpty()) {
+      return;
     }
     if (index == 0) {
-      changes.value().written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
-      changes.value().deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
+      changes.written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
+      changes.deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
     }
-    return local.writes().proposeAsLeader(command).thenApply(_ -> changes);
+    round.await(() -> local.writes().proposeAsLeader(command));
   }
 
   /// The command that first makes the replica complete also records that.
@@ -136,15 +134,6 @@ public final class ConfigReplicator implements AutoCloseable {
               "discarding a configuration entry that differs from the primary datacenter; write it"
                   + " there if you need it");
     }
-  }
-
-  private Duration succeeded(Indexed<Replicate> changes) {
-    healthy = true;
-    upToDate = changes.value().isEmpty();
-    if (upToDate) {
-      index = changes.index();
-    }
-    return PAUSE;
   }
 
   private void failed(Throwable cause) {

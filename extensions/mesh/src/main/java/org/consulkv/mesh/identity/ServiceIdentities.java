@@ -69,7 +69,7 @@ public final class ServiceIdentities implements AutoCloseable {
               random);
       server.get().provide(ServiceAuthority.class, authority);
 
-      maintenance = new CaMaintenance(authority, primary, creation(config), timers, mayBlock);
+      maintenance = new CaMaintenance(authority, primary, creation(config), timers);
       if (connect.enabled()) {
         maintenance.start();
       }

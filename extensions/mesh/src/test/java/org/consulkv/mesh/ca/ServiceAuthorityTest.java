@@ -127,8 +127,7 @@ class ServiceAuthorityTest {
   }
 
   private void maintainFor(Creation creation, int seconds) {
-    try (var maintenance =
-        new CaMaintenance(authority, Optional.empty(), creation, time, Runnable::run)) {
+    try (var maintenance = new CaMaintenance(authority, Optional.empty(), creation, time)) {
       maintenance.start();
       time.advance(Duration.ofSeconds(seconds));
     }
@@ -139,7 +138,7 @@ class ServiceAuthorityTest {
     ServiceCa first = authority.getOrCreate();
     time.advance(Duration.ofDays(1824));
     try (var maintenance =
-        new CaMaintenance(authority, Optional.empty(), Creation.ON_DEMAND, time, Runnable::run)) {
+        new CaMaintenance(authority, Optional.empty(), Creation.ON_DEMAND, time)) {
       maintenance.start();
       time.advance(Duration.ofHours(23));
       assertThat(authority.getOrCreate()).isEqualTo(first);

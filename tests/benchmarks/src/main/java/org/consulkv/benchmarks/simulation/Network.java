@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
@@ -57,6 +58,11 @@ final class Network {
                 action.run();
               }
             });
+      }
+
+      @Override
+      public BlockingThreads threads() {
+        return time.threads();
       }
 
       // Calls fail as expected while the servers are down.

@@ -3,10 +3,12 @@ package org.consulkv.benchmarks.simulation;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import jdk.management.VirtualThreadSchedulerMXBean;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.Timers;
 
 /// Measures the CPU time of the server's code. It runs in calls and timers on the simulation's
@@ -27,7 +29,17 @@ final class ServerCpu {
   }
 
   Timers measured(Timers timers) {
-    return (delay, action) -> timers.after(delay, () -> measure(action));
+    return new Timers() {
+      @Override
+      public Scheduled after(Duration delay, Runnable action) {
+        return timers.after(delay, () -> measure(action));
+      }
+
+      @Override
+      public BlockingThreads threads() {
+        return timers.threads();
+      }
+    };
   }
 
   /// Waits until the virtual threads have nothing to do, so that virtual time does not run ahead of

@@ -11,6 +11,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 
@@ -120,6 +121,11 @@ public final class SimulatedProcess implements Clock, Timers, Executor {
   /// Runs a task that may block, in a coroutine of the [Scheduler].
   public void spawn(Runnable task) {
     Thread _ = start(task);
+  }
+
+  @Override
+  public BlockingThreads threads() {
+    return this::spawn;
   }
 
   /// As [#spawn], for a coroutine that may be interrupted.

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A log with one server that applies a command on the proposing thread before `propose` returns.
 /// Tests control leadership and failures.
 ///
-/// Threading: thread-safe; one lock also covers calls of the listeners.
+/// Threading: thread-safe; guarded by its own lock. Another one orders the calls of the listeners,
+/// which may wait for a thread that proposes.
 public final class DirectLog<R> implements ReplicatedLog<R> {
   private final StateMachine<R> machine;
   private final List<LeadershipListener> listeners = new ArrayList<>();
@@ -41,36 +42,35 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   }
 
   /// Gains or loses leadership and notifies the listeners.
-  public synchronized void lead(boolean leads) {
-    if (leads) {
-      leadAfter(() -> {});
-    } else {
-      leader = false;
-      notifyListeners(false);
-    }
+  public void lead(boolean leads) {
+    change(leads, () -> {});
   }
 
   /// Gains leadership, and runs an action before it notifies the listeners. A real log serves the
   /// requests that have waited for a leader at that time.
-  public synchronized void leadAfter(Runnable action) {
-    leader = true;
-    term++;
-    action.run();
-    notifyListeners(true);
+  public void leadAfter(Runnable action) {
+    change(true, action);
   }
 
-  private void notifyListeners(boolean leads) {
-    for (LeadershipListener listener : List.copyOf(listeners)) {
-      listener.leads(leads);
+  private void change(boolean leads, Runnable action) {
+    synchronized (listeners) {
+      synchronized (this) {
+        leader = leads;
+        term += leads ? 1 : 0;
+      }
+      action.run();
+      List.copyOf(listeners).forEach(listener -> listener.leads(leads));
     }
   }
 
   /// Follows a leader on another server: reads still work, writes fail.
   ///
   /// @param lastContact time since the last contact with that leader
-  public synchronized void follow(Duration lastContact) {
+  public void follow(Duration lastContact) {
+    synchronized (this) {
+      sinceContact = lastContact;
+    }
     lead(false);
-    sinceContact = lastContact;
   }
 
   /// Sets the leader that this log names while it follows.
@@ -184,10 +184,12 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public synchronized void onLeadership(LeadershipListener listener) {
-    listeners.add(listener);
-    if (leader) {
-      listener.leads(true);
+  public void onLeadership(LeadershipListener listener) {
+    synchronized (listeners) {
+      listeners.add(listener);
+      if (leader) {
+        listener.leads(true);
+      }
     }
   }
 

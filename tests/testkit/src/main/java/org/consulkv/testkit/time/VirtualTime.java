@@ -7,12 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 
 /// A clock that only tests advance, with timers that run on the test's thread in the order of their
-/// times. Tasks with the same time run in the order in which they were scheduled.
+/// times. Tasks with the same time run in the order in which they were scheduled. Work that blocks
+/// takes turns with the test; see [SteppedThreads].
 ///
 /// Threading: thread-safe, except that only one thread may advance the time. Tasks run without the
 /// lock.
@@ -22,6 +24,7 @@ public final class VirtualTime implements Clock, Timers {
   private final TreeSet<Task> tasks =
       new TreeSet<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::sequence));
   private final List<String> failedTasks = new ArrayList<>();
+  private final BlockingThreads threads = new SteppedThreads();
   private long nowNanos;
   private long sequence;
   private Duration wallClockOffset = Duration.ZERO;
@@ -49,6 +52,11 @@ public final class VirtualTime implements Clock, Timers {
     Task task = new Task(atNanos, sequence++, action);
     tasks.add(task);
     return () -> cancel(task);
+  }
+
+  @Override
+  public BlockingThreads threads() {
+    return threads;
   }
 
   /// Advances the time and runs all tasks that become due, including those that these tasks

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// on a new leader and after a restore. [Removals] can delay a removal. An instance in maintenance
 /// mode stays, and its time starts again afterwards.
 ///
-/// A pass visits only the critical checks of the virtual node, a bounded number in each round. It
+/// A pass visits only the critical checks of the virtual node, a bounded number in each step. It
 /// runs after they have changed, and at the next deadline.
 ///
 /// Threading: [#start] and [#stop] are called one at a time; [#configure] by any thread.
@@ -48,7 +47,7 @@ public final class CriticalInstanceReaper {
   /// The least time of a failure, in which the brake counts it.
   static final Duration MIN_FAILURE = Duration.ofSeconds(10);
 
-  private static final int ROUND_CHECKS = 200;
+  private static final int STEP_CHECKS = 200;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
   /// The pause after a pass grows with its checks, which bounds the share of a core that it takes.
@@ -88,7 +87,7 @@ public final class CriticalInstanceReaper {
   /// Starts when this server becomes the leader.
   public void start() {
     stop();
-    task = new PeriodicTask("agentless_reaper", timers, Backoff.EVERY_SECOND, new Term()::run);
+    task = PeriodicTask.blocking("agentless_reaper", timers, Backoff.EVERY_SECOND, new Term()::run);
     task.start();
   }
 
@@ -100,37 +99,26 @@ public final class CriticalInstanceReaper {
 
   /// The state of one leadership.
   ///
-  /// Threading: one round runs at a time, on any thread.
+  /// Threading: confined to its rounds.
   private final class Term {
     /// The time from which each of the failures that the last complete pass found counts.
     private Map<CheckFailure, Long> firstSeenNanos = Map.of();
 
-    private @Nullable Pass pass;
-
-    CompletableFuture<Duration> run(PeriodicTask.Round round) {
-      Pass current = pass == null ? new Pass(firstSeenNanos) : pass;
-      pass = current;
-      if (!current.checks.hasNext()) {
-        return CompletableFuture.completedFuture(await(current, round));
+    /// The next pass starts after a change or at the deadline, whichever is first.
+    Duration run(PeriodicTask.Round round) {
+      var pass = new Pass(firstSeenNanos);
+      while (pass.checks.hasNext()) {
+        List<CheckFailure> due = pass.nextDue();
+        if (!due.isEmpty()) {
+          log(round.await(() -> writes.proposeAsLeader(new AgentlessCommand.RemoveFailed(due))));
+        }
+        round.sleep(pass.checks.hasNext() ? Duration.ZERO : pass.pause());
       }
-      List<CheckFailure> due = current.nextDue();
-      CompletableFuture<Void> removed =
-          due.isEmpty()
-              ? CompletableFuture.completedFuture(null)
-              : writes
-                  .proposeAsLeader(new AgentlessCommand.RemoveFailed(due))
-                  .thenAccept(CriticalInstanceReaper::log);
-      return removed.thenApply(_ -> current.checks.hasNext() ? Duration.ZERO : current.pause());
-    }
-
-    /// Starts the next pass after a change or at the deadline, whichever is first.
-    private Duration await(Pass ended, PeriodicTask.Round round) {
-      pass = null;
-      firstSeenNanos = ended.firstSeenNanos;
-      round.onEnd(ended.watches.onChange(round::endPause)::cancel);
-      return ended.visited == 0
+      firstSeenNanos = pass.firstSeenNanos;
+      round.onEnd(pass.watches.onChange(round::endPause)::cancel);
+      return pass.visited == 0
           ? PeriodicTask.UNTIL_WOKEN
-          : Duration.ofNanos(Math.max(0, ended.dueNanos - clock.nanos()));
+          : Duration.ofNanos(Math.max(0, pass.dueNanos - clock.nanos()));
     }
   }
 
@@ -165,7 +153,7 @@ public final class CriticalInstanceReaper {
 
     List<CheckFailure> nextDue() {
       List<CheckFailure> due = new ArrayList<>();
-      for (int i = 0; i < ROUND_CHECKS && checks.hasNext(); i++) {
+      for (int i = 0; i < STEP_CHECKS && checks.hasNext(); i++) {
         Check check = checks.next();
         visited++;
         CheckFailure.of(snapshot, check)

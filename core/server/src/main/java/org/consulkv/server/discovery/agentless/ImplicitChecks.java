@@ -1,9 +1,6 @@
 package org.consulkv.server.discovery.agentless;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,12 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.discovery.checks.ServerProbes;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 public final class ImplicitChecks {
   private static final Logger LOG = LoggerFactory.getLogger(ImplicitChecks.class);
 
-  private static final int ROUND_INSTANCES = 200;
+  private static final int BATCH = 200;
   private static final int MAX_CORRECTIONS = 3;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
@@ -78,12 +78,6 @@ public final class ImplicitChecks {
   /// The last correction of each instance that has one in progress.
   private final Map<FoldedName, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
-  // The current pass. One round runs at a time.
-  private Iterator<Service> unvisited = Collections.emptyIterator();
-  private WatchSet watches = WatchSet.NONE;
-  private boolean awaitsChange;
-  private int visited;
-
   public ImplicitChecks(
       String datacenter,
       CommandProposer writes,
@@ -96,7 +90,7 @@ public final class ImplicitChecks {
     this.state = state;
     this.probes = probes;
     this.tokens = tokens;
-    task = new PeriodicTask("implicit_checks", timers, Backoff.EVERY_SECOND, this::run);
+    task = PeriodicTask.blocking("implicit_checks", timers, Backoff.EVERY_SECOND, this::run);
   }
 
   /// Starts when this server becomes the leader.
@@ -218,27 +212,31 @@ public final class ImplicitChecks {
     return ImplicitCheck.hasId(check.id());
   }
 
-  private synchronized CompletableFuture<Duration> run(PeriodicTask.Round round) {
-    if (round.followsSuccess() && awaitsChange) {
-      awaitsChange = false;
-      round.onEnd(watches.onChange(round::endPause)::cancel);
-      return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+  private Duration run(Round round) {
+    var watches = new WatchSet();
+    int visited = correctAll(round, watches);
+    round.sleep(MIN_PAUSE.plus(Durations.multiply(PAUSE_PER_INSTANCE, visited)));
+    round.onEnd(watches.onChange(round::endPause)::cancel);
+    return PeriodicTask.UNTIL_WOKEN;
+  }
+
+  /// Returns the number of instances.
+  private int correctAll(Round round, WatchSet watches) {
+    Snapshot now = state.get();
+    var _ = now.everything(AgentlessCheck.ID, watches);
+    var _ = now.everything(AgentlessNode.ID, watches);
+    if (!AgentlessNode.is(now, AgentlessNode.NAME)) {
+      return 0;
     }
-    if (!round.followsSuccess() || !unvisited.hasNext()) {
-      beginPass();
+    List<Service> instances =
+        now.prefix(CatalogTables.SERVICE_ID, Index.nameKey(AgentlessNode.NAME), watches).toList();
+    for (List<Service> batch : instances.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+      round.await(() ->
+          AsyncErrors.all(
+              batch.stream().map(it -> correctInTurn(it.id(), _ -> anybodyMayProbe())).toList()));
+      round.sleep(Duration.ZERO);
     }
-    List<CompletableFuture<Void>> corrections = new ArrayList<>();
-    for (int i = 0; i < ROUND_INSTANCES && unvisited.hasNext(); i++) {
-      visited++;
-      corrections.add(correctInTurn(unvisited.next().id(), _ -> anybodyMayProbe()));
-    }
-    awaitsChange = !unvisited.hasNext();
-    Duration pause =
-        awaitsChange
-            ? MIN_PAUSE.plus(Durations.multiply(PAUSE_PER_INSTANCE, visited))
-            : Duration.ZERO;
-    return CompletableFuture.allOf(corrections.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> pause);
+    return instances.size();
   }
 
   private boolean anybodyMayProbe() {
@@ -246,18 +244,5 @@ public final class ImplicitChecks {
     return !tokens.isEnabled()
         || (!tokens.usesPrimary(now)
             && ProbePermissions.FROM_SERVERS.isGrantedBy(tokens.resolve(now, "").authorizer()));
-  }
-
-  private void beginPass() {
-    Snapshot now = state.get();
-    watches = new WatchSet();
-    visited = 0;
-    var _ = now.everything(AgentlessCheck.ID, watches);
-    var _ = now.everything(AgentlessNode.ID, watches);
-    unvisited =
-        AgentlessNode.is(now, AgentlessNode.NAME)
-            ? now.prefix(CatalogTables.SERVICE_ID, Index.nameKey(AgentlessNode.NAME), watches)
-                .iterator()
-            : Collections.emptyIterator();
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.server.discovery.membership;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -82,7 +84,7 @@ public final class Reconciler {
     this.timers = timers;
     policy = new MembershipPolicy(self, datacenter, removals, restarts, pool::reconnectTimeout);
 
-    task = new PeriodicTask("reconciler", timers, Backoff.EVERY_SECOND, this::reconcile);
+    task = PeriodicTask.blocking("reconciler", timers, Backoff.EVERY_SECOND, this::reconcile);
     pool.onChange(task::wake);
     restarts.onEnd(task::wake);
   }
@@ -121,15 +123,17 @@ public final class Reconciler {
     return row instanceof Check check && FoldedName.same(check.id(), Check.SERF_HEALTH);
   }
 
-  private CompletableFuture<Duration> reconcile(Round round) {
-    CompletableFuture<?> renamed = new ReservedNodeRename(snapshots, writes).run();
-    return renamed
-        .handle((_, _) -> true)
-        .thenCompose(_ -> reconcileMembers(round))
-        .thenCombine(renamed, (period, _) -> period);
+  private Duration reconcile(Round round) {
+    try {
+      new ReservedNodeRename(snapshots, writes, round).run();
+    } catch (RuntimeException e) {
+      reconcileMembers(round); // does not depend on the rename
+      throw e;
+    }
+    return reconcileMembers(round);
   }
 
-  private CompletableFuture<Duration> reconcileMembers(Round round) {
+  private Duration reconcileMembers(Round round) {
     Runnable ended = observer.started(Operation.RECONCILE);
     List<CatalogCommand> changes;
     Duration rest;
@@ -141,37 +145,21 @@ public final class Reconciler {
       changes = policy.changes(snapshots.get(), members, clock.nanos());
       period = policy.isWaiting() ? WAITING_PERIOD : PERIOD;
     }
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+    List<CompletableFuture<Outcome>> written = new ArrayList<>();
     for (List<CatalogCommand> batch :
         changes.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-      done = thenAlways(done, () -> write(round.isCurrent() ? batch : List.of()));
+      round.await(() -> {
+        List<CompletableFuture<Outcome>> outcomes = batch.stream().map(this::propose).toList();
+        written.addAll(outcomes);
+        return AsyncErrors.all(outcomes).handle((_, _) -> true);
+      });
     }
-    // The rest belongs to the round, so that a change of the pool cannot shorten it.
-    return thenAlways(done.whenComplete((_, _) -> ended.run()), () -> after(rest))
-        .thenApply(_ -> period);
-  }
-
-  /// Continues also after a failure, and fails if either step does.
-  private static CompletableFuture<?> thenAlways(
-      CompletableFuture<?> first, Supplier<CompletableFuture<?>> second) {
-    return first
-        .handle((_, _) -> true)
-        .thenCompose(_ -> CompletableFuture.allOf(first, second.get()));
-  }
-
-  private CompletableFuture<?> after(Duration delay) {
-    var over = new CompletableFuture<Void>();
-    if (delay.isPositive()) {
-      timers.after(delay, () -> over.complete(null));
-    } else {
-      over.complete(null);
+    ended.run();
+    if (rest.isPositive()) {
+      round.sleep(rest); // within the round, so that a change of the pool cannot shorten it
     }
-    return over;
-  }
-
-  private CompletableFuture<?> write(List<CatalogCommand> batch) {
-    return CompletableFuture.allOf(
-        batch.stream().map(this::propose).toArray(CompletableFuture[]::new));
+    round.await(() -> AsyncErrors.all(written)); // a failure has not kept back later batches
+    return period;
   }
 
   private CompletableFuture<Outcome> propose(CatalogCommand change) {

@@ -2,10 +2,10 @@ package org.consulkv.server.discovery.membership;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.state.Index;
@@ -30,15 +30,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// The old node is removed last, and the new name depends only on it, so a rename that was
 /// interrupted can be repeated.
-record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) {
+record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes, Round round) {
   private static final Logger LOG = LoggerFactory.getLogger(ReservedNodeRename.class);
 
   /// Does nothing if there is no such node.
-  CompletableFuture<Void> run() {
+  void run() {
     Snapshot state = snapshots.get();
     Node old = AgentlessNode.conflictingNode(state).orElse(null);
     if (old == null) {
-      return CompletableFuture.completedFuture(null);
+      return;
     }
     String name = AgentlessNode.RENAMED + old.createIndex();
     // Taking the id removes the old node.
@@ -46,60 +46,56 @@ record ReservedNodeRename(Supplier<Snapshot> snapshots, CommandProposer writes) 
         old.id().isEmpty()
             ? new CatalogCommand.Deregister(old.name(), "", "")
             : register(old.withId(old.id(), name), Optional.empty(), List.of());
-    return copy(state, old.withId("", name))
-        .thenCompose(_ -> rebind(new Rebinding(AgentlessNode::hasName, name), Bytes.EMPTY))
-        .thenCompose(_ -> propose(removal))
-        .thenRun(() ->
-            LOG.atWarn()
-                .addKeyValue("node", old.name())
-                .addKeyValue("new_name", name)
-                .log("renamed a node, because its name is reserved for agentless instances"));
+    copy(state, old.withId("", name));
+    rebind(new Rebinding(AgentlessNode::hasName, name));
+    propose(removal);
+    LOG.atWarn()
+        .addKeyValue("node", old.name())
+        .addKeyValue("new_name", name)
+        .log("renamed a node, because its name is reserved for agentless instances");
   }
 
-  private CompletableFuture<Void> copy(Snapshot state, Node copy) {
+  private void copy(Snapshot state, Node copy) {
     Bytes old = Index.nameKey(AgentlessNode.NAME);
-    CompletableFuture<Void> done = propose(register(copy, Optional.empty(), List.of()));
+    propose(register(copy, Optional.empty(), List.of()));
     for (Service service : state.prefix(CatalogTables.SERVICE_ID, old, WatchSet.NONE).toList()) {
-      Service moved = service.toBuilder().node(copy.name()).build();
-      done = done.thenCompose(_ -> propose(register(copy, Optional.of(moved), List.of())));
+      propose(
+          register(copy, Optional.of(service.toBuilder().node(copy.name()).build()), List.of()));
     }
     for (Check check : state.prefix(CatalogTables.CHECK_ID, old, WatchSet.NONE).toList()) {
-      Check moved = check.withId(copy.name(), check.id());
-      done = done.thenCompose(_ -> propose(register(copy, Optional.empty(), List.of(moved))));
+      propose(register(copy, Optional.empty(), List.of(check.withId(copy.name(), check.id()))));
     }
-    return done;
   }
 
-  private CompletableFuture<Void> rebind(Rebinding rebinding, Bytes from) {
-    Snapshot state = snapshots.get();
-    List<BoundKey> batch = rebinding.nextBatch(state, from);
-    if (batch.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
+  private void rebind(Rebinding rebinding) {
+    for (Bytes from = Bytes.EMPTY; ; ) {
+      Snapshot state = snapshots.get();
+      List<BoundKey> batch = rebinding.nextBatch(state, from);
+      if (batch.isEmpty()) {
+        return;
+      }
+      Outcome outcome =
+          round.await(() ->
+              writes.propose(
+                  rebinding.command(state, batch),
+                  CallerId.SYSTEM,
+                  CommandProposer.NO_AUTHOR,
+                  rebinding.probeGrants(batch)));
+      if (!(outcome instanceof TxnOutcome.Committed)) {
+        throw failure("a key was written meanwhile");
+      }
+      from = batch.getLast().key().encoded();
     }
-    return writes
-        .propose(
-            rebinding.command(state, batch),
-            CallerId.SYSTEM,
-            CommandProposer.NO_AUTHOR,
-            rebinding.probeGrants(batch))
-        .thenCompose(outcome ->
-            outcome instanceof TxnOutcome.Committed
-                ? rebind(rebinding, batch.getLast().key().encoded())
-                : CompletableFuture.failedFuture(failure("a key was written meanwhile")));
   }
 
   private static CatalogCommand register(Node node, Optional<Service> service, List<Check> checks) {
     return new CatalogCommand.Register(node, false, service, checks);
   }
 
-  private CompletableFuture<Void> propose(CatalogCommand step) {
-    return writes
-        .proposeAsLeader(step)
-        .thenAccept(outcome -> {
-          if (outcome instanceof Outcome.Failed failed) {
-            throw failure(failed.message());
-          }
-        });
+  private void propose(CatalogCommand step) {
+    if (round.await(() -> writes.proposeAsLeader(step)) instanceof Outcome.Failed failed) {
+      throw failure(failed.message());
+    }
   }
 
   private static ApiException failure(String reason) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
@@ -119,25 +119,17 @@ public final class CriticalKeyReaper {
 
   /// The state of one leadership.
   ///
-  /// Threading: one step of one round runs at a time, on any thread.
+  /// Threading: confined to its rounds.
   private final class Term {
     private final AgentAbsences absences = new AgentAbsences(removals.grace(), clock);
 
     /// The time from which each of the failures that the last round found counts.
-    private volatile Map<KeyFailure, Long> firstSeenNanos = Map.of();
+    private Map<KeyFailure, Long> firstSeenNanos = Map.of();
 
-    private volatile boolean failing;
+    private boolean failing;
     private final PeriodicTask task =
-        new PeriodicTask(TASK, timers, Backoff.EVERY_SECOND, this::step);
-
-    /// Continues the round. A step that does not set it, or throws, is followed by a new round.
-    private volatile PeriodicTask.@Nullable Work next;
-
-    private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
-      PeriodicTask.Work step = next;
-      next = null;
-      return step == null ? new Round(this).start(turn) : step.run(turn);
-    }
+        PeriodicTask.blocking(
+            TASK, timers, Backoff.EVERY_SECOND, turn -> new Round(this, turn).run());
   }
 
   /// One visit of all keys with `DeleteAfter` in a snapshot.
@@ -145,57 +137,63 @@ public final class CriticalKeyReaper {
   /// Threading: as [Term].
   private final class Round {
     private final Term term;
+    private final PeriodicTask.Round turn;
     private final Snapshot snapshot = state.get();
     private final WatchSet watches = new WatchSet();
-    private TreeScan<BoundKey> rows = snapshot.everything(BindingTables.DELETE_AFTER, watches);
     private final KeyHealthReader reader = KeyHealthReader.of(snapshot, WatchSet.NONE);
     private final Map<KeyFailure, Long> firstSeenNanos = new HashMap<>();
     private OptionalLong dueNanos = OptionalLong.empty();
     private int keys;
     private boolean failed;
 
-    Round(Term term) {
+    Round(Term term, PeriodicTask.Round turn) {
       this.term = term;
+      this.turn = turn;
     }
 
-    CompletableFuture<Duration> start(PeriodicTask.Round turn) {
+    /// The next round starts after a change or at the deadline, whichever is first.
+    Duration run() {
       term.absences.update(snapshot);
-      return removals.brake().settings().isOn() ? count(turn, new FolderCounts()) : step(turn);
+      if (removals.brake().settings().isOn()) {
+        count();
+      }
+      inSteps(this::deleteFailed);
+      term.firstSeenNanos = firstSeenNanos;
+      term.failing = failed;
+      if (keys > 0) {
+        var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
+        var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
+        var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
+        var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
+        turn.sleep(Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys))));
+      }
+      turn.onEnd(watches.onChange(turn::endPause)::cancel);
+      return dueNanos.isPresent()
+          ? Duration.ofNanos(dueNanos.getAsLong() - clock.nanos())
+          : PeriodicTask.UNTIL_WOKEN;
     }
 
     /// Visits all keys once more beforehand, because the brake must know of all failures before the
     /// first deletion.
-    private CompletableFuture<Duration> count(PeriodicTask.Round turn, FolderCounts counts) {
-      List<BoundKey> batch = nextKeys();
-      if (batch.isEmpty()) {
-        removals.brake().update(RemovalBrake.Kind.KEYS, counts.groups());
-        rows = snapshot.everything(BindingTables.DELETE_AFTER, WatchSet.NONE);
-        return step(turn);
-      }
-      for (BoundKey bound : batch) {
-        counts.add(bound.key(), !KeyFailure.of(snapshot, bound, reader.health(bound)).isEmpty());
-      }
-      term.next = next -> count(next, counts);
-      return CompletableFuture.completedFuture(Duration.ZERO);
+    private void count() {
+      var counts = new FolderCounts();
+      inSteps(batch -> {
+        for (BoundKey bound : batch) {
+          counts.add(bound.key(), !KeyFailure.of(snapshot, bound, reader.health(bound)).isEmpty());
+        }
+      });
+      removals.brake().update(RemovalBrake.Kind.KEYS, counts.groups());
     }
 
-    private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
-      List<BoundKey> batch = nextKeys();
-      if (batch.isEmpty()) {
-        return end(turn);
+    private void inSteps(Consumer<List<BoundKey>> step) {
+      TreeScan<BoundKey> rows = snapshot.everything(BindingTables.DELETE_AFTER, watches);
+      for (List<BoundKey> batch = nextKeys(rows); !batch.isEmpty(); batch = nextKeys(rows)) {
+        step.accept(batch);
+        turn.sleep(Duration.ZERO);
       }
-      keys += batch.size();
-      return deleteFailed(batch)
-          .handle((_, failure) -> {
-            if (failure != null && turn.isCurrent()) {
-              failed(failure);
-            }
-            term.next = this::step;
-            return Duration.ZERO;
-          });
     }
 
-    private List<BoundKey> nextKeys() {
+    private static List<BoundKey> nextKeys(TreeScan<BoundKey> rows) {
       List<BoundKey> batch = new ArrayList<>();
       long bytes = 0;
       while (batch.size() < STEP_KEYS && bytes < STEP_KEY_BYTES) {
@@ -209,16 +207,19 @@ public final class CriticalKeyReaper {
       return batch;
     }
 
-    private CompletableFuture<?> deleteFailed(List<BoundKey> batch) {
+    private void deleteFailed(List<BoundKey> batch) {
+      keys += batch.size();
       List<KeyFailure> due = new ArrayList<>();
       for (BoundKey bound : batch) {
         dueFailure(bound).filter(_ -> !isBraked(bound)).ifPresent(due::add);
       }
-      return due.isEmpty()
-          ? CompletableFuture.completedFuture(null)
-          : writes
-              .proposeAsLeader(new KeyHealthCommand.DeleteFailed(due))
-              .thenAccept(this::deleted);
+      if (!due.isEmpty()) {
+        try {
+          deleted(turn.await(() -> writes.proposeAsLeader(new KeyHealthCommand.DeleteFailed(due))));
+        } catch (RuntimeException e) {
+          failed(e);
+        }
+      }
     }
 
     private boolean isBraked(BoundKey bound) {
@@ -298,30 +299,6 @@ public final class CriticalKeyReaper {
       }
       failed = true;
       dueAt(clock.nanos());
-    }
-
-    private CompletableFuture<Duration> end(PeriodicTask.Round turn) {
-      term.firstSeenNanos = firstSeenNanos;
-      term.failing = failed;
-      if (keys == 0) {
-        return await(turn);
-      }
-      var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
-      var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
-      var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
-      var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
-      Duration pause = Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys)));
-      term.next = this::await;
-      return CompletableFuture.completedFuture(pause);
-    }
-
-    /// Starts the next round after a change or at the deadline, whichever is first.
-    private CompletableFuture<Duration> await(PeriodicTask.Round turn) {
-      turn.onEnd(watches.onChange(turn::endPause)::cancel);
-      return CompletableFuture.completedFuture(
-          dueNanos.isPresent()
-              ? Duration.ofNanos(dueNanos.getAsLong() - clock.nanos())
-              : PeriodicTask.UNTIL_WOKEN);
     }
   }
 }

@@ -1,11 +1,11 @@
 package org.consulkv.server.keyvalue.keycheck;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -62,7 +62,7 @@ public final class SilentAgents {
   public SilentAgents(CommandProposer writes, Supplier<Snapshot> state, Timers timers) {
     this.writes = writes;
     this.state = state;
-    task = new PeriodicTask("silent_agents", timers, Backoff.fixed(ROUND), this::round);
+    task = PeriodicTask.blocking("silent_agents", timers, Backoff.fixed(ROUND), this::round);
   }
 
   /// Starts when this server becomes the leader.
@@ -83,7 +83,7 @@ public final class SilentAgents {
     }
   }
 
-  private CompletableFuture<Duration> round(PeriodicTask.Round round) {
+  private Duration round(PeriodicTask.Round round) {
     Snapshot now = state.get();
     var watches = new WatchSet();
     TreeScan<BoundKey> rows = now.everything(BindingTables.OWN_CHECK, watches);
@@ -91,10 +91,10 @@ public final class SilentAgents {
     if (row == null) {
       silentRounds = Map.of();
       round.onEnd(watches.onChange(round::endPause)::cancel);
-      return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+      return PeriodicTask.UNTIL_WOKEN;
     }
     Map<String, Integer> counted = new HashMap<>();
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+    List<String> silent = new ArrayList<>();
     for (; row != null; row = rows.next()) {
       String node = KeyChecks.of(row).definition().node();
       rows.skipTo(Index.nameKey(node, LAST_ID));
@@ -103,13 +103,14 @@ public final class SilentAgents {
         int rounds = heard.remove(name) ? 0 : silentRounds.getOrDefault(name, -1) + 1;
         counted.put(name, rounds);
         if (rounds >= MAX_SILENT_ROUNDS) {
-          done = done.thenCompose(_ -> fail(node, round));
+          silent.add(node);
         }
       }
     }
     silentRounds = counted;
     heard.retainAll(counted.keySet());
-    return done.thenApply(_ -> ROUND);
+    silent.forEach(node -> fail(node, round));
+    return ROUND;
   }
 
   /// The keys of any other agent are critical already, by a cause that may delete them.
@@ -120,7 +121,7 @@ public final class SilentAgents {
         .isPresent();
   }
 
-  private CompletableFuture<?> fail(String node, PeriodicTask.Round round) {
+  private void fail(String node, PeriodicTask.Round round) {
     Snapshot now = state.get();
     List<List<CheckResult>> batches =
         now.prefix(BindingTables.OWN_CHECK, Index.nameKey(node), WatchSet.NONE).stream()
@@ -128,15 +129,11 @@ public final class SilentAgents {
             .map(row -> new CheckResult(row.ownId(), Check.CRITICAL, OUTPUT))
             .gather(Gatherers.windowFixed(RESULTS_PER_COMMAND))
             .toList();
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
     for (List<CheckResult> batch : batches) {
-      done =
-          done.thenCompose(_ ->
-              round.isCurrent() && !heard.contains(FoldedName.fold(node))
-                  ? writes.proposeAsLeader(new ExtendedKvCommand.Report(node, batch))
-                  : CompletableFuture.completedFuture(null));
+      if (!heard.contains(FoldedName.fold(node))) {
+        round.await(() -> writes.proposeAsLeader(new ExtendedKvCommand.Report(node, batch)));
+      }
     }
-    return done;
   }
 
   private static boolean isCritical(Snapshot now, BoundKey row) {

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -20,7 +18,6 @@ import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.security.acl.ReplicationReads.Changes;
 import org.consulkv.server.security.acl.ReplicationReads.Indexes;
-import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.configentry.ConfigCommand;
@@ -35,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /// Neither side stores a position, so a restore or missed changes need no special case. One command
 /// covers all three tables, so a token never arrives before a policy that restricts it.
 ///
-/// Threading: guarded by its own lock, which is not held during calls and writes.
+/// Threading: guarded by its own lock, which is not held during calls and writes. `upToDate` and
+/// `lastCommand` belong to the rounds.
 public final class AclReplicator {
   private static final Logger LOG = LoggerFactory.getLogger(AclReplicator.class);
 
@@ -55,7 +53,7 @@ public final class AclReplicator {
   private volatile @Nullable Source source;
   private boolean leads;
 
-  private volatile boolean upToDate;
+  private boolean upToDate;
   private AclCommand.@Nullable Replicate lastCommand;
   private Indexes indexes = new Indexes(0, 0, 0);
   private @Nullable Instant lastSuccess;
@@ -72,7 +70,7 @@ public final class AclReplicator {
       @Nullable Instant lastError,
       String lastErrorMessage) {}
 
-  private record Source(RemoteReader primary, Supplier<String> token, Executor worker) {}
+  private record Source(RemoteReader primary, Supplier<String> token) {}
 
   public AclReplicator(
       CommandProposer writes,
@@ -88,16 +86,15 @@ public final class AclReplicator {
 
     withTokens = settings.storesTokens();
     task =
-        new PeriodicTask("acl_replication", timers, Backoff.DEFAULT, this::replicate)
+        PeriodicTask.blocking("acl_replication", timers, Backoff.DEFAULT, this::replicate)
             .onFailure((cause, _) -> failed(cause));
   }
 
   /// Enables the replication. Only servers of secondary datacenters call this.
   ///
   /// @param token returns the secret of the replication token; empty if there is none
-  /// @param worker hashes the entries
-  public synchronized void connect(RemoteReader primary, Supplier<String> token, Executor worker) {
-    source = new Source(primary, token, worker);
+  public synchronized void connect(RemoteReader primary, Supplier<String> token) {
+    source = new Source(primary, token);
     restart();
   }
 
@@ -124,64 +121,45 @@ public final class AclReplicator {
     return new Status(leads && source != null, indexes, lastSuccess, lastError, lastErrorMessage);
   }
 
-  private CompletableFuture<Duration> replicate(Round round) {
-    Source from = Objects.requireNonNull(source);
-    boolean blocks = round.followsSuccess() && upToDate;
-    return CompletableFuture.completedFuture(from)
-        .thenComposeAsync(_ -> compare(from, blocks), from.worker())
-        .thenCompose(changes -> apply(round, changes))
-        .thenApply(changes -> succeeded(round, changes));
-  }
-
-  private CompletableFuture<Changes> compare(Source from, boolean blocks) {
-    String secret = from.token().get();
-    if (secret.isEmpty()) {
-      throw new ApiException(ErrorKind.REFUSED, "acl.tokens.replication is not set");
-    }
-    var read = new ReplicationReads.Compare(ReplicaDigest.of(snapshots.get()), withTokens);
-    return from.primary()
-        .read(read, secret, RemoteReader.comparing(blocks))
-        .thenApply(Indexed::value);
-  }
-
-  private CompletableFuture<Changes> apply(Round round, Changes changes) {
-    CompletableFuture<?> renamed = CompletableFuture.completedFuture(null);
+  private Duration replicate(Round round) {
+    Changes changes = compare(round);
     for (AclCommand.Replicate rename : ReusedNames.renames(snapshots.get(), changes.command())) {
-      renamed = renamed.thenCompose(_ -> propose(round, rename));
+      propose(round, rename);
     }
-    return renamed
-        .thenCompose(_ -> propose(round, changes.command()))
-        .thenCompose(_ -> mark(round, changes))
-        .thenApply(_ -> changes);
-  }
-
-  private CompletableFuture<Void> mark(Round round, Changes changes) {
-    List<ConfigEntry> markers = replication.missingMarkers(Replication.Data.ACL, snapshots.get());
-    return markers.isEmpty() || !changes.complete() || !round.isCurrent()
-        ? CompletableFuture.completedFuture(null)
-        : writes
-            .proposeAsLeader(new ConfigCommand.Replicate(markers, List.of()))
-            .thenAccept(_ -> {});
-  }
-
-  private CompletableFuture<Void> propose(Round round, AclCommand.Replicate command) {
-    return command.isEmpty() || !round.isCurrent()
-        ? CompletableFuture.completedFuture(null)
-        : writes.proposeAsLeader(command).thenAccept(_ -> {});
-  }
-
-  private synchronized Duration succeeded(Round round, Changes changes) {
-    if (!round.isCurrent()) {
-      return PAUSE;
-    }
+    propose(round, changes.command());
     if (changes.complete()) {
-      indexes = changes.indexes();
-      lastSuccess = clock.now();
+      List<ConfigEntry> markers = replication.missingMarkers(Replication.Data.ACL, snapshots.get());
+      if (!markers.isEmpty()) {
+        round.await(() -> writes.proposeAsLeader(new ConfigCommand.Replicate(markers, List.of())));
+      }
+      succeeded(changes.indexes());
     }
     boolean repeated = !changes.command().isEmpty() && changes.command().equals(lastCommand);
     lastCommand = changes.command();
     upToDate = changes.complete();
     return repeated ? PAUSE_WITHOUT_PROGRESS : PAUSE;
+  }
+
+  private Changes compare(Round round) {
+    Source from = Objects.requireNonNull(source);
+    String secret = from.token().get();
+    if (secret.isEmpty()) {
+      throw new ApiException(ErrorKind.REFUSED, "acl.tokens.replication is not set");
+    }
+    var read = new ReplicationReads.Compare(ReplicaDigest.of(snapshots.get()), withTokens);
+    var options = RemoteReader.comparing(round.followsSuccess() && upToDate);
+    return round.await(() -> from.primary().read(read, secret, options)).value();
+  }
+
+  private void propose(Round round, AclCommand.Replicate command) {
+    if (!command.isEmpty()) {
+      round.await(() -> writes.proposeAsLeader(command));
+    }
+  }
+
+  private synchronized void succeeded(Indexes replicated) {
+    indexes = replicated;
+    lastSuccess = clock.now();
   }
 
   private synchronized void failed(Throwable cause) {

@@ -10,8 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.RemoteReader;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
@@ -206,7 +210,15 @@ class AclReplicatorTest {
   void appliesNoAnswerThatArrivesAfterItHasStopped() {
     Queue<Runnable> delayed = new ArrayDeque<>();
     AclReplicator replicator = servers.secondary.capability(AclReplicator.class);
-    replicator.connect(servers, () -> ReplicatedServers.ROOT, delayed::add);
+    var slow =
+        new RemoteReader() {
+          @Override
+          public <T> CompletableFuture<Indexed<T>> read(
+              Read<T> read, String token, QueryOptions options) {
+            return servers.read(read, token, options).thenApplyAsync(it -> it, delayed::add);
+          }
+        };
+    replicator.connect(slow, () -> ReplicatedServers.ROOT);
     servers.advanceSeconds(0);
     assertThat(status().running()).isTrue();
 

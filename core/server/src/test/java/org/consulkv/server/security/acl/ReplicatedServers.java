@@ -55,7 +55,7 @@ final class ReplicatedServers implements RemoteReader {
     secondary
         .capability(AclResolver.class)
         .connect(new PrimaryTokenCache(this, time, time, settings));
-    secondary.capability(AclReplicator.class).connect(this, () -> replicationToken, Runnable::run);
+    secondary.capability(AclReplicator.class).connect(this, () -> replicationToken);
   }
 
   private Server start(AclSettings acl) {

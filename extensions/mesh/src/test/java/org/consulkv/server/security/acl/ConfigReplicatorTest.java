@@ -27,8 +27,7 @@ class ConfigReplicatorTest {
           replication,
           servers,
           () -> servers.replicationToken,
-          servers.time,
-          Runnable::run);
+          servers.time);
 
   private static void put(Server server, String kind, String name, String protocol) {
     Fields data = Fields.NONE.with("Name", new Text(name)).with("Protocol", new Text(protocol));
