@@ -98,7 +98,6 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.1</spring-boot.version>
-    <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud.version>5.1.1</spring-cloud.version>
     <tcnative.version>2.0.87.Final</tcnative.version>
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
@@ -727,12 +726,11 @@
         <module>tests/benchmarks</module>
       </modules>
     </profile>
-    <!-- Compares the starter with Spring Cloud Consul, on two versions of Spring Boot. tests/run selects this profile. -->
+    <!-- Compares the starter with Spring Cloud Consul. tests/run selects this profile. -->
     <profile>
       <id>differential</id>
       <modules>
-        <module>tests/differential/boot3</module>
-        <module>tests/differential/boot4</module>
+        <module>tests/differential/application</module>
         <module>tests/differential</module>
       </modules>
     </profile>

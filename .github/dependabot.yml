@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    # The root covers its modules. The clients that tests/frameworks runs are old on purpose.
+    # The root covers its modules. The gRPC that tests/frameworks runs is old on purpose.
     directories: [/, /examples/java]
     exclude-paths: [tests/frameworks/**]
     schedule: { interval: weekly }
@@ -23,8 +23,6 @@ updates:
     ignore:
       # It must start on a Maven that is too old; see pom.xml.
       - { dependency-name: "org.apache.maven.plugins:maven-enforcer-plugin", versions: ["[3.8,)"] }
-      # The starter is also compiled against Spring Boot 3.
-      - { dependency-name: "org.springframework.boot:spring-boot-actuator", versions: ["[4,)"] }
 
   - package-ecosystem: npm
     directories: [/api/ui, /release/http-api, /tests/interop/openapi, /tests/interop/src/test/npm, /tests/lint]

@@ -12,8 +12,6 @@
   <description>A JUnit extension that provides an agent or a cluster</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <internal.javadoc.phase>none</internal.javadoc.phase>
     <!-- ModiTect refuses the jar of an earlier build, which already has a descriptor. -->

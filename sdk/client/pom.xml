@@ -12,25 +12,17 @@
   <description>A small typed client for consul-kv and Consul</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <internal.javadoc.phase>none</internal.javadoc.phase>
     <!-- ModiTect refuses the jar of an earlier build, which already has a descriptor. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
-  <!-- The tests that need an agent are in the module junit. -->
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-protocol</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-testkit</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -46,4 +38,30 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Installing with -Dmaven.test.skip does not build these modules. -Panalysis skips tests too, but keeps the whole class path. -->
+    <profile>
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-embedded</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-testkit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -12,19 +12,9 @@
   <description>The protocols that the command line and the Java client speak with an agent</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- ModiTect refuses the jar of an earlier build, which already has a descriptor. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
-
-  <dependencies>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-testkit</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
 
   <build>
     <plugins>
@@ -48,4 +38,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Installing with -Dmaven.test.skip does not build these modules. -Panalysis skips tests too, but keeps the whole class path. -->
+    <profile>
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-testkit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

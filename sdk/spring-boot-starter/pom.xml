@@ -12,12 +12,10 @@
   <description>Registration and load balancing for Spring Boot with consul-kv or Consul</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <internal.javadoc.phase>none</internal.javadoc.phase>
   </properties>
 
-  <!-- tests/frameworks runs the same jar on Spring Boot 3.5. -->
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -40,18 +38,17 @@
       <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- The health indicator of Spring Boot 3. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
-      <version>${spring-boot-3.version}</version>
+      <version>${spring-boot.version}</version>
       <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- The compiler warns without the annotations of the class Health. -->
     <dependency>
@@ -87,24 +84,6 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
       <version>${spring-cloud.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-junit</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-embedded</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-testkit</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -151,9 +130,6 @@
             <configuration>
               <outputDirectory>${project.build.directory}/spring-cloud-consul</outputDirectory>
               <artifactItems>
-                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-core</artifactId><version>4.3.0</version></artifactItem>
-                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-config</artifactId><version>4.3.0</version></artifactItem>
-                <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-discovery</artifactId><version>4.3.0</version></artifactItem>
                 <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-core</artifactId><version>${spring-cloud.version}</version></artifactItem>
                 <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-config</artifactId><version>${spring-cloud.version}</version></artifactItem>
                 <artifactItem><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-consul-discovery</artifactId><version>${spring-cloud.version}</version></artifactItem>
@@ -162,34 +138,53 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The compiler needs the Actuator of Spring Boot 3, and the tests that of 4. Both have one artifact id. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludes>
             <exclude>**/AdminServerTest.class</exclude>
+            <exclude>**/WithLibrariesTest.class</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
-          <classpathDependencyExcludes>
-            <exclude>org.springframework.boot:spring-boot-actuator</exclude>
-          </classpathDependencyExcludes>
-          <additionalClasspathDependencies>
-            <dependency>
-              <groupId>org.springframework.boot</groupId>
-              <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-              <version>${spring-boot.version}</version>
-            </dependency>
-          </additionalClasspathDependencies>
         </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Spring Boot Admin gets its own JVM, because the other tests would use its HTTP client. -->
+    <!-- Installing with -Dmaven.test.skip does not build these modules. -Panalysis skips tests too, but keeps the whole class path. -->
     <profile>
-      <id>admin-server</id>
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-junit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-embedded</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-testkit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- These libraries get JVMs of their own, because they would change the HTTP client, environment and beans of the other tests. -->
+    <profile>
+      <id>other-libraries</id>
       <activation>
         <property>
           <name>test.tags</name>
@@ -214,7 +209,7 @@
                   <excludes combine.self="override">
                     <exclude>**/*$*</exclude>
                   </excludes>
-                  <additionalClasspathDependencies combine.children="append">
+                  <additionalClasspathDependencies>
                     <dependency>
                       <groupId>de.codecentric</groupId>
                       <artifactId>spring-boot-admin-server-cloud</artifactId>
@@ -233,6 +228,47 @@
                           <artifactId>*</artifactId>
                         </exclusion>
                       </exclusions>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <id>with-libraries</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>**/WithLibrariesTest.class</include>
+                  </includes>
+                  <excludes combine.self="override">
+                    <exclude>**/*$*</exclude>
+                  </excludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>com.github.ulisesbocchio</groupId>
+                      <artifactId>jasypt-spring-boot-starter</artifactId>
+                      <version>7.3.0</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>net.ttddyy.observation</groupId>
+                      <artifactId>datasource-micrometer-spring-boot</artifactId>
+                      <version>2.3.1</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.micrometer</groupId>
+                      <artifactId>micrometer-tracing</artifactId>
+                      <version>1.8.1</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-jdbc</artifactId>
+                      <version>${spring-boot.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>com.h2database</groupId>
+                      <artifactId>h2</artifactId>
+                      <version>2.6.260</version>
                     </dependency>
                   </additionalClasspathDependencies>
                 </configuration>

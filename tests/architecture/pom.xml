@@ -208,12 +208,18 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-actuator</artifactId>
-          <version>${spring-boot-3.version}</version>
+          <version>${spring-boot.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-validation</artifactId>
+          <version>${spring-boot.version}</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-starter</artifactId>
             </exclusion>
           </exclusions>
         </dependency>

@@ -44,23 +44,10 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two only order the build: the tests read the class paths that they write. -->
+    <!-- This only orders the build: the tests read the class path that it writes. -->
     <dependency>
       <groupId>org.consulkv.differential</groupId>
-      <artifactId>boot3</artifactId>
-      <version>1</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.consulkv.differential</groupId>
-      <artifactId>boot4</artifactId>
+      <artifactId>application</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>

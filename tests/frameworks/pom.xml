@@ -7,10 +7,10 @@
   <artifactId>consul-kv-frameworks</artifactId>
   <version>3.0.0-SNAPSHOT</version>
   <name>consul-kv-frameworks</name>
-  <description>Runs the examples of docs/guides/jvm.md, the starter on Spring Boot 3, and the resolver on gRPC 1.63</description>
+  <description>Runs the examples of docs/guides/jvm.md, the starter beside Spring Cloud Consul, and the resolver on gRPC 1.63</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -26,17 +26,25 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- The oldest version that the resolver supports. It precedes Spring Boot, because the first import wins. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>1.63.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>3.5.16</version>
+        <version>4.2.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-dependencies</artifactId>
-        <version>2025.0.0</version>
+        <version>2026.0.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -44,14 +52,6 @@
         <groupId>io.micronaut</groupId>
         <artifactId>micronaut-core-bom</artifactId>
         <version>4.10.15</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <!-- The oldest version that the resolver supports. -->
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>1.63.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -81,7 +81,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -182,7 +182,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Not below src, whose sources are analysed with the libraries of Spring Boot 4. -->
+      <!-- Not below src, whose sources are analysed with other libraries. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -196,7 +196,6 @@
               <sources>
                 <source>starter</source>
                 <source>grpc</source>
-                <source>../../sdk/spring-boot-starter/src/test/java/org/consulkv/spring/portable</source>
               </sources>
             </configuration>
           </execution>
@@ -251,10 +250,6 @@
             </goals>
             <configuration>
               <excludes>
-                <exclude>AdminServer*</exclude>
-                <exclude>ClientTest</exclude>
-                <exclude>OnlyStarter*</exclude>
-                <exclude>WithLibraries*</exclude>
                 <exclude>*Grpc*</exclude>
                 <exclude>**/*$*</exclude>
               </excludes>
@@ -264,122 +259,16 @@
               </classpathDependencyExcludes>
             </configuration>
           </execution>
-          <!-- Without Spring Cloud Consul, Gateway and OpenFeign. -->
           <execution>
-            <id>only-starter</id>
+            <id>grpc</id>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
               <includes>
-                <include>OnlyStarter*Test</include>
                 <include>*GrpcTest</include>
               </includes>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-starter*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-gateway-*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-openfeign-*</exclude>
-              </classpathDependencyExcludes>
-            </configuration>
-          </execution>
-          <!-- With Spring Boot Admin, whose HTTP client the other tests would use too. -->
-          <execution>
-            <id>admin-server</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>AdminServer*Test</include>
-              </includes>
-              <classpathDependencyExcludes>
-                <exclude>io.grpc:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>de.codecentric</groupId>
-                  <artifactId>spring-boot-admin-server-cloud</artifactId>
-                  <version>3.5.8</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>io.projectreactor</groupId>
-                      <artifactId>reactor-core</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>org.slf4j</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
-          <!-- With Jasypt and datasource-micrometer, which would change the environment and the beans of the other tests. -->
-          <execution>
-            <id>with-libraries</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>WithLibrariesTest</include>
-              </includes>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework.cloud:spring-cloud-consul-*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-starter*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-gateway-*</exclude>
-                <exclude>org.springframework.cloud:spring-cloud-openfeign-*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>com.github.ulisesbocchio</groupId>
-                  <artifactId>jasypt-spring-boot-starter</artifactId>
-                  <version>3.0.5</version>
-                </dependency>
-                <dependency>
-                  <groupId>net.ttddyy.observation</groupId>
-                  <artifactId>datasource-micrometer-spring-boot</artifactId>
-                  <version>1.2.0</version>
-                </dependency>
-                <dependency>
-                  <groupId>io.micrometer</groupId>
-                  <artifactId>micrometer-tracing</artifactId>
-                  <version>1.5.12</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-jdbc</artifactId>
-                  <version>3.5.16</version>
-                </dependency>
-                <dependency>
-                  <groupId>com.h2database</groupId>
-                  <artifactId>h2</artifactId>
-                  <version>2.6.260</version>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
-          <!-- On Java 17 or 21 the agent runs as a process. older.jdk has no default: tests/run checks and passes it. -->
-          <execution>
-            <id>older-jdk</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <jvm>${older.jdk}/bin/java</jvm>
-              <includes>
-                <include>ClientTest</include>
-              </includes>
-              <reportNameSuffix>older-jdk</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

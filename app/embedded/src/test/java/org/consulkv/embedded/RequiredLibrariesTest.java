@@ -42,7 +42,7 @@ class RequiredLibrariesTest {
   }
 
   @Test
-  void refusesTheNettyOfSpringBoot3() {
+  void refusesAnOlderNetty() {
     assertThatThrownBy(() -> start(replacedBy("too-old"), ""))
         .cause()
         .isInstanceOf(IllegalStateException.class)

@@ -1,6 +1,5 @@
 package org.consulkv.junit;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -12,24 +11,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the code of the agent and runs it: in this JVM if it is recent enough, otherwise as a
-/// process.
+/// Finds the code of the agent and runs it in this JVM.
 ///
 /// The agent's jars are inside the jar of this module, so that they cannot conflict with the
 /// libraries of the application.
 ///
 /// Threading: thread-safe; guarded by the lock of the class.
 final class AgentLauncher {
-  static final int AGENT_JAVA = 25;
-  static final String CONTROL_CLASS = "org.consulkv.embedded.internal.ClusterControl";
+  private static final String CONTROL_CLASS = "org.consulkv.embedded.internal.ClusterControl";
   private static final String BUNDLE = "META-INF/consul-kv-agent";
 
   // Shared by all test classes, so that only the first one loads and compiles the agent's code.
-  private static @Nullable List<Path> extracted;
   private static @Nullable ClassLoader isolated;
 
   private AgentLauncher() {}
@@ -39,21 +34,13 @@ final class AgentLauncher {
     ClassLoader own = AgentLauncher.class.getClassLoader();
     boolean onClassPath = own.getResource(CONTROL_CLASS.replace('.', '/') + ".class") != null;
     try {
-      if (Runtime.version().feature() >= AGENT_JAVA) {
-        return inProcess(onClassPath ? own : isolatedLoader());
-      }
-      return AgentProcess.start(
-          onClassPath
-              ? System.getProperty("java.class.path")
-              : bundle().stream()
-                  .map(Path::toString)
-                  .collect(Collectors.joining(File.pathSeparator)));
+      return control(onClassPath ? own : isolatedLoader());
     } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
       throw new IllegalStateException("cannot start the agent: " + e, e);
     }
   }
 
-  private static UnaryOperator<String> inProcess(ClassLoader loader)
+  private static UnaryOperator<String> control(ClassLoader loader)
       throws ReflectiveOperationException {
     @SuppressWarnings("unchecked") // the class implements this type
     UnaryOperator<String> control =
@@ -85,14 +72,11 @@ final class AgentLauncher {
   }
 
   private static List<Path> bundle() throws IOException, URISyntaxException {
-    if (extracted == null) {
-      Path source =
-          Path.of(AgentLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      try (FileSystem jar = Files.isDirectory(source) ? null : FileSystems.newFileSystem(source)) {
-        extracted = extract(jar == null ? source.resolve(BUNDLE) : jar.getPath(BUNDLE));
-      }
+    Path source =
+        Path.of(AgentLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (FileSystem jar = Files.isDirectory(source) ? null : FileSystems.newFileSystem(source)) {
+      return extract(jar == null ? source.resolve(BUNDLE) : jar.getPath(BUNDLE));
     }
-    return extracted;
   }
 
   /// Returns the class path: the directory, for the settings of the log, and its jars.

@@ -12,10 +12,6 @@ import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /// Implements [ConsulTest], with the interfaces that JUnit 5 and 6 have in common.
-///
-/// The jar contains the agent's jars, because frameworks dictate other versions of Netty and many
-/// projects test on Java 17. They run in an isolated class loader on Java 25, and otherwise in a
-/// process.
 final class ConsulExtension
     implements BeforeAllCallback,
         TestInstancePostProcessor,

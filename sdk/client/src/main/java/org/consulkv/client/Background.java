@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; guarded by its own lock, which is not held while tasks run or stop.
 final class Background {
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+  static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
   private static final int MAX_WARNINGS = 100;
+  private static final ScopedValue<Boolean> IN_WORKER = ScopedValue.newInstance();
 
   private final Consumer<? super RuntimeException> onError;
   private final Duration timeout;
@@ -46,36 +47,38 @@ final class Background {
   private volatile boolean draining;
   private boolean closed;
 
-  private static final class Worker extends Thread {
-    Worker(String name, Runnable work) {
-      super(work, "consul-client-" + name);
-      setDaemon(true);
-    }
-  }
-
   Background(Consumer<? super RuntimeException> onError, Duration timeout) {
     this.onError = onError;
     this.timeout = timeout;
   }
 
-  /// Repeats a step on a new thread, with a growing delay after failures.
+  /// Repeats a step on a virtual thread, with a growing delay after failures.
   ///
   /// @param cleanup runs once when the task is closed
   Task repeat(String name, Consumer<Task> step, Runnable cleanup) {
-    Task task = newTask(name, MAX_BACKOFF, step, cleanup);
+    Task task = newTask(Thread.ofVirtual(), name, MAX_BACKOFF, step, cleanup);
     task.start();
     return task;
   }
 
   /// Like [#repeat], for a task that the caller starts.
-  Task newTask(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
-    return new Task(name, maxBackoff, step, cleanup);
+  ///
+  /// @param kind a platform thread for work that must keep a deadline, because the application's
+  ///   virtual threads can occupy all carriers
+  Task newTask(
+      Thread.Builder kind,
+      String name,
+      Duration maxBackoff,
+      Consumer<Task> step,
+      Runnable cleanup) {
+    return new Task(kind, name, maxBackoff, step, cleanup);
   }
 
   /// Runs a job once on a new thread. [#close] waits for it, and does not interrupt it.
   synchronized void run(String name, Runnable job) {
     Thread thread =
-        new Worker(
+        worker(
+            Thread.ofVirtual(),
             name,
             () -> {
               try {
@@ -86,6 +89,11 @@ final class Background {
             });
     thread.start();
     jobs.add(thread);
+  }
+
+  private static Thread worker(Thread.Builder kind, String name, Runnable work) {
+    return kind.name("consul-client-" + name)
+        .unstarted(() -> ScopedValue.where(IN_WORKER, true).run(work));
   }
 
   private synchronized void endJob() {
@@ -146,8 +154,7 @@ final class Background {
   /// @param disconnect cancels the requests that are left
   void close(Runnable disconnect) {
     boolean isFirst = closer.compareAndSet(null, Thread.currentThread());
-    if (!isFirst
-        && (Thread.currentThread() instanceof Worker || isCloser(Thread.currentThread()))) {
+    if (!isFirst && (IN_WORKER.isBound() || isCloser(Thread.currentThread()))) {
       return;
     }
     boolean interrupted = Thread.interrupted();
@@ -157,7 +164,7 @@ final class Background {
       } else {
         disconnected.await();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupted = true;
     } finally {
       if (isFirst) {
@@ -261,12 +268,19 @@ final class Background {
     private volatile boolean stopped;
     private volatile boolean closedByOwner;
 
-    private Task(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
+    private Task(
+        Thread.Builder kind,
+        String name,
+        Duration maxBackoff,
+        Consumer<Task> step,
+        Runnable cleanup) {
       this.cleanup = cleanup;
       this.name = name;
       thread =
-          new Worker(
-              name, () -> loop(step, new Backoff(SystemClock.INSTANCE, FIRST_BACKOFF, maxBackoff)));
+          worker(
+              kind,
+              name,
+              () -> loop(step, new Backoff(SystemClock.INSTANCE, FIRST_BACKOFF, maxBackoff)));
     }
 
     void start() {
@@ -376,7 +390,7 @@ final class Background {
       Duration limit = draining ? timeout.dividedBy(4) : timeout;
       try {
         TimeUnit.NANOSECONDS.timedJoin(thread, TimeUnit.NANOSECONDS.convert(limit));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -31,7 +31,9 @@ final class CandidateWatch implements Watch {
       lease.close();
       throw e;
     }
-    task = background.newTask("candidates", Duration.ofSeconds(1), this::step, lease::close);
+    task =
+        background.newTask(
+            Thread.ofVirtual(), "candidates", Duration.ofSeconds(1), this::step, lease::close);
     lease.addListener(task::wake);
     task.start();
   }

@@ -34,7 +34,7 @@ record CatalogWatch(List<Watch> queries) implements Watch {
             unsaved.watch(
                 target.apply("/v1/health/state/" + status),
                 CatalogWatch::checks,
-                checks -> listener.run()));
+                _ -> listener.run()));
       }
     } catch (RuntimeException e) {
       queries.forEach(Watch::close);
@@ -45,9 +45,9 @@ record CatalogWatch(List<Watch> queries) implements Watch {
 
   private static Watch watchRegistrations(Reads reads, String target, Runnable listener) {
     // No two values are equal, so every response is delivered, also one with the same names.
-    QueryWatch<Object> query = new QueryWatch<>(reads, target, json -> new Object());
+    QueryWatch<Object> query = new QueryWatch<>(reads, target, _ -> new Object());
     AtomicLong reported = new AtomicLong(-1);
-    return query.start(response -> {
+    return query.start(_ -> {
       long index = query.state().result().index();
       if (reported.getAndSet(index) != index) {
         listener.run();

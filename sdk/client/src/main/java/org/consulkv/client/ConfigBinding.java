@@ -41,7 +41,7 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
             .map(folder -> new QueryWatch<>(reads, Kv.prefixPath(folder) + "?recurse", Kv::entries))
             .toList();
     try {
-      watches.forEach(watch -> watch.start(entries -> update()));
+      watches.forEach(watch -> watch.start(_ -> update()));
     } catch (Throwable e) {
       close();
       throw e;

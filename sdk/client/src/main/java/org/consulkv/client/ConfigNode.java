@@ -74,7 +74,7 @@ record ConfigNode(String key, List<Layer> layers) {
           String name = path.substring(folder.length()).split("/", 2)[0];
           subkeys
               .computeIfAbsent(
-                  name, absent -> new Layer(folder + name, folder + name + "/", new TreeMap<>()))
+                  name, _ -> new Layer(folder + name, folder + name + "/", new TreeMap<>()))
               .entries()
               .put(path, value);
         }
@@ -89,7 +89,7 @@ record ConfigNode(String key, List<Layer> layers) {
         Json.members(value)
             .forEach((name, text) -> members.put(name, ofValue(folder + name, text)));
         return members;
-      } catch (JsonError e) {
+      } catch (JsonError _) {
         throw new IllegalArgumentException("the value of " + key + " is not valid JSON");
       }
     }
@@ -109,7 +109,7 @@ record ConfigNode(String key, List<Layer> layers) {
   }
 
   private static ConfigNode of(List<Layer> layers) {
-    return new ConfigNode(layers.get(layers.size() - 1).key(), layers);
+    return new ConfigNode(layers.getLast().key(), layers);
   }
 
   boolean exists() {
@@ -136,8 +136,8 @@ record ConfigNode(String key, List<Layer> layers) {
     for (Layer layer : layers) {
       layer
           .fields()
-          .forEach((name, field) ->
-              merged.computeIfAbsent(name, absent -> new ArrayList<>()).add(field));
+          .forEach(
+              (name, field) -> merged.computeIfAbsent(name, _ -> new ArrayList<>()).add(field));
     }
     Map<String, ConfigNode> fields = new TreeMap<>();
     merged.forEach((name, field) -> fields.put(name, of(field)));
@@ -169,7 +169,7 @@ record ConfigNode(String key, List<Layer> layers) {
   /// The items of the last layer.
   Stream<ConfigNode> items() {
     return exists()
-        ? layers.get(layers.size() - 1).items().stream().map(item -> of(List.of(item)))
+        ? layers.getLast().items().stream().map(item -> of(List.of(item)))
         : Stream.empty();
   }
 }

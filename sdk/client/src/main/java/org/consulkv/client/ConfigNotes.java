@@ -74,7 +74,7 @@ final class ConfigNotes {
         cluster = TimelineHeader.of(response);
         readNanos = agent.clock().nanos();
       }
-    } catch (ClientError e) {
+    } catch (ClientError _) {
       hasRead = false; // the heartbeats report an outage, and the next one asks again
     }
   }

@@ -29,7 +29,7 @@ final class ConnectionEnds {
       return from.isAnyLocalAddress()
           ? Map.of()
           : Map.of("X-Consul-Connection", format(from, 0) + " " + format(to, port));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return Map.of();
     }
   }

@@ -140,7 +140,7 @@ record Environment(Map<String, String> variables) {
       return text.matches("[0-9]+(\\.[0-9]+){3}|\\[?[0-9a-f]*:[0-9a-f:.]+]?")
           ? InetAddress.getByName(text).getAddress()
           : new byte[0];
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return new byte[0];
     }
   }

@@ -42,7 +42,12 @@ public final class FencedLock implements AutoCloseable {
           ended.complete(this);
           release.run(wasHeld);
         };
-    monitor = release.background().repeat("lock", this::monitor, end);
+    monitor =
+        release
+            .background()
+            .newTask(
+                Thread.ofPlatform().daemon(), "lock", Background.MAX_BACKOFF, this::monitor, end);
+    monitor.start();
   }
 
   /// The key that is locked. For a permit, it is the holder's own key below the prefix.

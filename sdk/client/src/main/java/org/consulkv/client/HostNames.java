@@ -112,9 +112,8 @@ final class HostNames {
 
   private static FutureTask<InetAddress> start(String name) {
     FutureTask<InetAddress> lookup = new FutureTask<>(() -> InetAddress.getByName(name));
-    Thread thread = new Thread(lookup, "consul-client-lookup");
-    thread.setDaemon(true);
-    thread.start();
+    // The native resolver would pin the carrier of a virtual thread.
+    Thread.ofPlatform().name("consul-client-lookup").daemon().start(lookup);
     return lookup;
   }
 }

@@ -56,7 +56,7 @@ final class HttpClients implements AutoCloseable {
 
   /// Supplies the application's own client, and does not stop it.
   HttpClients(HttpClient own) {
-    this(() -> own, null, List.of(), error -> {});
+    this(() -> own, null, List.of(), _ -> {});
   }
 
   private HttpClients(
@@ -78,7 +78,7 @@ final class HttpClients implements AutoCloseable {
     return builder != null;
   }
 
-  /// Returns a further client with the settings of the last one, which the caller must [#stop].
+  /// Returns a further client with the settings of the last one, which the caller must shut down.
   /// Requires [#isOwner].
   ///
   /// @param admits decides on each new TLS connection of that client
@@ -156,18 +156,7 @@ final class HttpClients implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (isOwner()) {
-      stop(current);
-    }
-  }
-
-  /// Before Java 21, only the garbage collector stops an HTTP client.
-  static void stop(HttpClient client) {
-    if (Runtime.version().feature() >= 21) {
-      try {
-        HttpClient.class.getMethod("shutdownNow").invoke(client);
-      } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("cannot stop the HTTP client", e);
-      }
+      current.shutdownNow();
     }
   }
 }

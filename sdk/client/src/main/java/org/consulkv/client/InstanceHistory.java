@@ -65,7 +65,7 @@ record InstanceHistory(
     if (!healthy.isEmpty() || departed.isEmpty()) {
       return Duration.ZERO;
     }
-    long emptyNanos = Math.max(0, nowNanos - departed.get(departed.size() - 1).nanos());
+    long emptyNanos = Math.max(0, nowNanos - departed.getLast().nanos());
     return Duration.ofNanos(Math.max(0, TimeUnit.NANOSECONDS.convert(gracePeriod) - emptyNanos));
   }
 

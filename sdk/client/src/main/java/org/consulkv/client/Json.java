@@ -69,20 +69,19 @@ final class Json {
     return JsonWriter.compact(plain(value)).getBytes(UTF_8);
   }
 
-  @SuppressWarnings("IfChainToSwitch") // Java 17 has no switch over types
   private static @Nullable Object plain(@Nullable Object value) {
-    if (value instanceof Map<?, ?> fields) {
-      JsonObject object = new JsonObject();
-      fields.forEach((name, field) -> object.put(String.valueOf(name), plain(field)));
-      return object;
-    } else if (value instanceof List<?> items) {
-      return items.stream().map(Json::plain).toList();
-    } else if (value instanceof Long number) {
-      return new JsonNumber(Long.toUnsignedString(number));
-    } else if (value instanceof byte[] bytes) {
-      return Base64.getEncoder().encodeToString(bytes);
-    }
-    return value instanceof Json json ? json.value : value;
+    return switch (value) {
+      case Map<?, ?> fields -> {
+        JsonObject object = new JsonObject();
+        fields.forEach((name, field) -> object.put(String.valueOf(name), plain(field)));
+        yield object;
+      }
+      case List<?> items -> items.stream().map(Json::plain).toList();
+      case Long number -> new JsonNumber(Long.toUnsignedString(number));
+      case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+      case Json json -> json.value;
+      case null, default -> value;
+    };
   }
 
   Json get(String name) {

@@ -476,7 +476,7 @@ public final class Kv {
   ///   component has an unsupported type
   /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(ConfigSource source, Class<T> type) {
-    return configuration(source, type, value -> {});
+    return configuration(source, type, _ -> {});
   }
 
   /// Like [#configuration(String, Class, Consumer)], with several folders or your own converters.

@@ -75,7 +75,7 @@ public final class KvHistory {
         .filter(author -> !author.getValue().isEmpty())
         .collect(
             Collectors.collectingAndThen(
-                Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, same) -> first),
+                Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, _) -> first),
                 Collections::unmodifiableMap));
   }
 

@@ -69,8 +69,7 @@ public final class KvPrefixes {
   public KvSnapshot snapshot() {
     KvSnapshot saved = saved(LATEST).orElse(null);
     try {
-      KvSnapshot read =
-          reads.first(targets.get(0), limit -> current(limit, 0), first -> stale(saved));
+      KvSnapshot read = reads.first(targets.get(0), limit -> current(limit, 0), _ -> stale(saved));
       List<KvEntry> previous = saved == null ? List.of() : saved.entries();
       Doubt doubt = doubt(previous, read.entries(), Consistency.STALE).orElse(null);
       if (doubt == null) {
@@ -147,7 +146,7 @@ public final class KvPrefixes {
   /// [Consistency#CONSISTENT].
   public Optional<KvSnapshot> saved(String label) {
     return Optional.ofNullable(reads.state())
-        .filter(directory -> reads.consistency() != Consistency.CONSISTENT)
+        .filter(_ -> reads.consistency() != Consistency.CONSISTENT)
         .flatMap(directory -> directory.load(stateName(label)))
         .map(result -> parse(result.body(), result.index(), true));
   }
@@ -291,7 +290,7 @@ public final class KvPrefixes {
       for (; started < targets.size(); started++) {
         String target = targets.get(started);
         var watch = new QueryWatch<>(reads.withoutState(), target, Kv::entries);
-        watch.start(entries -> {
+        watch.start(_ -> {
           indexes.put(watch, watch.state().result().index());
           self.wake();
         });

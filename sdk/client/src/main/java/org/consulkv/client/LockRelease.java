@@ -30,7 +30,7 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
     try {
       // After the time, the job continues and reports its own errors.
       settled.await(TimeUnit.NANOSECONDS.convert(agents.timeout()), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -69,7 +69,7 @@ final class QueryWatch<T> implements Watch {
     this.parse = parse;
     cursor.useToken(transport.credentials().token());
     Optional.ofNullable(this.reads.state())
-        .filter(directory -> mayBeStale())
+        .filter(_ -> mayBeStale())
         .flatMap(directory -> directory.load(target))
         .ifPresent(this::accept);
     savedValue = state == null ? null : value();
@@ -104,7 +104,7 @@ final class QueryWatch<T> implements Watch {
     cursor.reset();
     try {
       repeat(listener).await(Reads.START_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -16,9 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.Response;
 
-/// The body of an endless response. Unlike the JDK's input stream, it has a timeout and can be
-/// interrupted on Java 17. It requests data only when the reader needs it. Its errors have a
-/// [ConsulException] as their cause.
+/// The body of an endless response. Unlike the JDK's input stream, it has a timeout. It requests
+/// data only when the reader needs it. Its errors have a [ConsulException] as their cause.
 ///
 /// Threading: one reader; any thread may close it. The HTTP client's threads pass data through a
 /// queue.

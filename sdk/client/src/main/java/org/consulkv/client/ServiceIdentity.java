@@ -76,7 +76,7 @@ public final class ServiceIdentity implements AutoCloseable {
   public SSLContext clientContext(String destination) {
     return context(
         false,
-        (peer, certificate) -> {
+        (peer, _) -> {
           if (!peer.service().equals(destination)) {
             throw new CertificateException(
                 "expected the service " + destination + ", but the server is " + peer.uri());

@@ -69,7 +69,7 @@ public record ServiceInstance(
       return Files.isReadable(kernel)
           ? Files.readString(kernel).strip()
           : InetAddress.getLocalHost().getHostName();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Any name will do that no other machine has.
       return Objects.requireNonNullElseGet(
           System.getenv("HOSTNAME"), () -> UUID.randomUUID().toString());

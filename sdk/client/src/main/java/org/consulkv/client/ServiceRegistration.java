@@ -118,7 +118,11 @@ final class ServiceRegistration implements Registration {
             requiresAgentless ? RegistrationMode.AGENTLESS : RegistrationMode.DEFAULT);
     task =
         background.newTask(
-            "heartbeat", MAX_BACKOFF, this::step, () -> deregister(agents.timeout()));
+            Thread.ofPlatform().daemon(),
+            "heartbeat",
+            MAX_BACKOFF,
+            this::step,
+            () -> deregister(agents.timeout()));
     presence = new Presence(agents.clock(), task::wake);
     boolean healthy = options.health().getAsBoolean();
     try {
@@ -155,7 +159,7 @@ final class ServiceRegistration implements Registration {
     stop();
     try {
       drained.get();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the timer of a drain failed", e);

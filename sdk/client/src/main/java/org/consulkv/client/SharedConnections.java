@@ -155,7 +155,7 @@ final class SharedConnections implements AutoCloseable {
 
     <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
       return client.sendAsync(
-          HttpRequest.newBuilder(request, (name, value) -> true)
+          HttpRequest.newBuilder(request, (_, _) -> true)
               .version(HttpClient.Version.HTTP_2)
               .build(),
           handler);
@@ -237,7 +237,7 @@ final class SharedConnections implements AutoCloseable {
 
     private void stopIfDone() {
       if (state == State.RETIRED && streams == 0) {
-        HttpClients.stop(client);
+        client.shutdownNow();
       }
     }
   }

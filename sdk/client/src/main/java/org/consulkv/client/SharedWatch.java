@@ -166,7 +166,7 @@ final class SharedWatch {
     private Lease(Set<String> tags, long idleTimeoutNanos) {
       this.tags = tags;
       this.idleTimeoutNanos = idleTimeoutNanos;
-      usage = usages.computeIfAbsent(idleTimeoutNanos, key -> new Usage());
+      usage = usages.computeIfAbsent(idleTimeoutNanos, _ -> new Usage());
       usage.leases++;
     }
 

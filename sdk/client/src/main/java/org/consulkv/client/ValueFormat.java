@@ -87,7 +87,7 @@ record ValueFormat(String expected, Function<String, Object> parser) {
   Object parse(String key, String text) {
     try {
       return parser.apply(text);
-    } catch (Exception e) { // a converter in Kotlin may throw a checked one
+    } catch (Exception _) { // a converter in Kotlin may throw a checked one
       throw new IllegalArgumentException("the value of " + key + " must be " + expected);
     }
   }

@@ -3,7 +3,7 @@ package org.consulkv.client;
 /// A subscription that follows data. It starts and continues during an outage, with stale data, and
 /// never goes back to older data than it has delivered.
 ///
-/// It has one daemon thread, which calls the listener. A listener that blocks delays the next
+/// It has one virtual thread, which calls the listener. A listener that blocks delays the next
 /// change. One that throws does not end the watch.
 ///
 /// ```java

@@ -116,7 +116,7 @@ class JavadocTest {
     String classPath = System.getProperty("java.class.path");
     List<String> all =
         new ArrayList<>(
-            List.of("--release", "17", "-Werror", "-cp", classPath, "-d", output.toString()));
+            List.of("--release", "25", "-Werror", "-cp", classPath, "-d", output.toString()));
     all.addAll(arguments);
     StringWriter messages = new StringWriter();
     PrintWriter out = new PrintWriter(messages, true);

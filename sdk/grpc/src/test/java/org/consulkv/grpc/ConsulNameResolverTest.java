@@ -3,6 +3,7 @@ package org.consulkv.grpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.grpc.CallOptions;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.Grpc;
@@ -25,8 +26,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,6 +52,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -239,23 +244,33 @@ class ConsulNameResolverTest {
   }
 
   @Test
-  void anIdleOrClosedChannelHasNoWatch(ConsulClient consul) throws IOException {
+  void anIdleOrClosedChannelHasNoWatch(ConsulClient consul, @TempDir Path dumps)
+      throws IOException {
     serve(consul, "a");
     ManagedChannel channel = channel(consul, "consul-kv:///web");
     for (Runnable end : List.<Runnable>of(channel::enterIdle, channel::shutdownNow)) {
       awaitAnswers(channel, "a");
-      Await.until(() -> watchThreads() == 1);
+      Await.until(() -> watchThreads(dumps) == 1);
 
       end.run();
 
-      Await.until(() -> watchThreads() == 0);
+      Await.until(() -> watchThreads(dumps) == 0);
     }
   }
 
-  private static long watchThreads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals("consul-client-watch"))
-        .count();
+  /// Only a dump lists virtual threads.
+  private static long watchThreads(Path directory) {
+    Path dump = directory.resolve("threads");
+    try {
+      Files.deleteIfExists(dump);
+      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+          .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+      return Files.readAllLines(dump).stream()
+          .filter(line -> line.contains("\"consul-client-watch\""))
+          .count();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private ManagedChannel channel(ConsulClient consul, String target) {

@@ -16,7 +16,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /// The values that some properties of mutable beans had before a change.
 ///
 /// Binding the former configuration again does not undo a change that has added a property: Spring
-/// Boot 3 leaves a bean's property as it is if no source has a value for it.
+/// Cloud resets such a property only if the bean has a default constructor.
 ///
 /// Threading: confined to one thread at a time.
 final class BeanValues {

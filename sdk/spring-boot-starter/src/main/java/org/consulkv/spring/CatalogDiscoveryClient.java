@@ -152,7 +152,7 @@ final class CatalogDiscoveryClient
     watchNames();
     resources.add(
         Mono.defer(() -> Mono.delay(pause(), Schedulers.boundedElastic()))
-            .doOnNext(tick -> monitor())
+            .doOnNext(_ -> monitor())
             .doOnError(error ->
                 LOG.log(
                     System.Logger.Level.WARNING, "cannot report a change of the services", error))
@@ -225,7 +225,7 @@ final class CatalogDiscoveryClient
     try {
       List<ServiceInstance> healthy = instances.read(service);
       failing.set(false);
-      lastKnown.compute(service, (name, previous) -> healthy.isEmpty() ? null : healthy);
+      lastKnown.compute(service, (_, _) -> healthy.isEmpty() ? null : healthy);
       return healthy;
     } catch (ConsulException e) {
       warn(e);

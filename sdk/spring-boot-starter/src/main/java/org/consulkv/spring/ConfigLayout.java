@@ -68,7 +68,7 @@ record ConfigLayout(
 
   /// Returns the prefix of the most specific context, which is usually the application's own.
   String mainPrefix() {
-    return prefixOf(contexts.get(contexts.size() - 1));
+    return prefixOf(contexts.getLast());
   }
 
   private List<String> endings(String... extensions) {

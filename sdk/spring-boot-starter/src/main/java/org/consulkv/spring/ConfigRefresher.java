@@ -226,7 +226,7 @@ final class ConfigRefresher
                   current
                       .keysOf(List.of(keys))
                       .saved(KvPrefixes.LATEST)
-                      .filter(saved -> keys.snapshot != null && keys.snapshot.isSaved())
+                      .filter(_ -> keys.snapshot != null && keys.snapshot.isSaved())
                       .map(saved -> new ImportedKeys(keys.resource, saved))
                       .orElse(keys))
               .toList();

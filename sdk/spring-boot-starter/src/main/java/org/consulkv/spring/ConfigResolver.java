@@ -18,9 +18,6 @@ import org.springframework.util.PropertyPlaceholderHelper;
 import org.springframework.util.StringUtils;
 
 /// Resolves `consul-kv:` and `consul-kv:/folder;/other` in `spring.config.import`.
-///
-/// Neither this nor [ConfigLoader] may use the bootstrap context, whose type is in another package
-/// in Spring Boot 3 and 4.
 final class ConfigResolver implements ConfigDataLocationResolver<ConfigImport> {
   static final String PREFIX = "consul-kv:";
 

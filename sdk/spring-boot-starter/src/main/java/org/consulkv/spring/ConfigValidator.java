@@ -188,7 +188,7 @@ final class ConfigValidator {
       if (!text.contains("#{")) {
         beans.getTypeConverter().convertIfNecessary(text, type.getType(), type);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       String problem = value.value() + " is missing or not a valid " + type.getResolvableType();
       problems.put(problem, problem);
     }

@@ -49,7 +49,7 @@ public final class ConsulInstances implements AutoCloseable {
 
   synchronized OutlierEjection ejection(String service) {
     return ejections.computeIfAbsent(
-        service, name -> new OutlierEjection(options, settings.failureStatuses()));
+        service, _ -> new OutlierEjection(options, settings.failureStatuses()));
   }
 
   /// Asks the agent for the healthy instances.

@@ -28,12 +28,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @AutoConfiguration
 @Conditional(ConsulKvAutoConfiguration.StarterEnabled.class)
 @EnableConfigurationProperties(ConsulKvProperties.class)
-@Import({
-  HealthConfiguration.Boot3.class,
-  HealthConfiguration.Boot4.class,
-  HealthGroups.Boot3.class,
-  HealthGroups.Boot4.class
-})
+@Import({HealthConfiguration.class, HealthGroups.WithActuator.class})
 class ConsulKvAutoConfiguration {
   @Bean
   static MigrationCheck consulKvMigrationCheck(ApplicationContext context) {

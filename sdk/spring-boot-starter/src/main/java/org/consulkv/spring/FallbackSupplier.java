@@ -56,7 +56,7 @@ final class FallbackSupplier implements ServiceInstanceListSupplier {
     // An agent that hangs must not delay each call of a service that is registered elsewhere.
     return Flux.defer(() ->
         ours.hasFailedToStart()
-            ? others.doOnNext(found -> ours.startInBackground()).concatWith(oursFirst)
+            ? others.doOnNext(_ -> ours.startInBackground()).concatWith(oursFirst)
             : oursFirst);
   }
 

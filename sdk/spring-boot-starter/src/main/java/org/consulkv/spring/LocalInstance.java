@@ -68,7 +68,6 @@ final class LocalInstance implements Registration {
 
   /// Returns the port for callers; empty while no web server runs and none is set.
   Optional<Integer> knownPort() {
-    // The event of a started web server has another class in Spring Boot 3 and 4; this has not.
     return Optional.ofNullable(settings.port())
         .or(() -> Optional.ofNullable(environment.getProperty("local.server.port", Integer.class)));
   }

@@ -11,8 +11,7 @@ final class NativeImageHints implements RuntimeHintsRegistrar {
   /// Without a hint, a native image reports these classes as missing, although it has them.
   private static final List<String> LOOKED_UP_BY_NAME =
       List.of(
-          HealthGroups.BOOT_3,
-          HealthGroups.BOOT_4,
+          HealthGroups.ENDPOINT,
           SpringCloudConsulProperties.CONFIG,
           SpringCloudConsulProperties.CORE,
           SpringCloudConsulProperties.DISCOVERY,

@@ -76,8 +76,7 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
 
   @Override
   public Flux<List<ServiceInstance>> get() {
-    return Flux.using(
-        this::acquire, started -> started.thenMany(lists.asFlux()), started -> release());
+    return Flux.using(this::acquire, started -> started.thenMany(lists.asFlux()), _ -> release());
   }
 
   /// The length of the last list.
@@ -121,9 +120,9 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
     if (start == null) {
       start =
           Mono.fromCallable(this::openWatch)
-              .doOnError(error -> failed = true)
+              .doOnError(_ -> failed = true)
               .subscribeOn(Schedulers.boundedElastic())
-              .cache(started -> FOREVER, error -> Duration.ZERO, () -> Duration.ZERO);
+              .cache(_ -> FOREVER, _ -> Duration.ZERO, () -> Duration.ZERO);
     }
     return start;
   }
@@ -152,7 +151,7 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
         Mono.delay(delay)
             .publishOn(Schedulers.boundedElastic())
             .subscribe(
-                tick -> closeIfIdle(started),
+                _ -> closeIfIdle(started),
                 error ->
                     LOG.log(
                         System.Logger.Level.WARNING,

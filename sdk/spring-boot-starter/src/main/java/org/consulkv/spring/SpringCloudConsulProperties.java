@@ -422,7 +422,7 @@ final class SpringCloudConsulProperties {
       in.set(CHECK + "url", url.get());
     } else if (path.isPresent()) {
       in.set(CHECK + "path", path.get().startsWith("/") ? path.get() : "/" + path.get());
-    } else if (!isPresent(HealthGroups.BOOT_3) && !isPresent(HealthGroups.BOOT_4)) {
+    } else if (!isPresent(HealthGroups.ENDPOINT)) {
       details.forEach(name ->
           in.warn(name, "there is no health endpoint to check. Set consul-kv." + CHECK + "path"));
     } else if (!details.isEmpty()) {

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// In the settings of a case, `~` stands for `spring.cloud.consul`.
 class SpringCloudConsulPropertiesTest {
-  /// The build copies the jars for Spring Boot 3 and 4 here.
+  /// The build copies the jars here.
   private static final Path LIBRARIES = Path.of("target/spring-cloud-consul");
 
   /// Some properties only modify one of these.

@@ -196,7 +196,7 @@ class ArchitectureTest {
             + "|(environment|telemetry|consensus)\\..*|runtime\\.snapshot\\.SafetySnapshotFiles"
             + "|.*\\.(NetworkInterfaces|BindingFile|FormerNames|CheckResumption|SecureFiles|HostInfo"
             + "|CompletionInstall|Draft|RaftRecover|StartupCacheTraining|MachineName|NativeProcess"
-            + "|MigrateFollow|ClusterControl|ProcessMark|DirectoryStore|JdkLocator)"
+            + "|MigrateFollow|ProcessMark|DirectoryStore)"
             + "|gossip\\.net\\.SnapshotFile|demo\\.Supervisor"
             + "|client\\.(AgentTls|Credentials|ServiceInstance|StateDirectory)";
     onlyUsedBy(

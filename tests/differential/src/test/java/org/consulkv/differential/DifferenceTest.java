@@ -62,15 +62,12 @@ class DifferenceTest {
   @EnumSource
   void exists(Difference difference) throws IOException {
     Example example = example(difference);
-    boolean needsBoot4 = difference == Difference.YAML_EMPTY_MAPPING;
-    for (Stack.Pair pair : needsBoot4 ? List.of(Stack.PAIRS.getLast()) : Stack.PAIRS) {
-      assertThat(example.observation().of(pair.springCloudConsul()))
-          .as("%s", pair.springCloudConsul())
-          .matches(example.springCloudConsul());
-      assertThat(example.observation().of(pair.starter()))
-          .as("%s", pair.starter())
-          .matches(example.starter());
-    }
+    assertThat(example.observation().of(Stack.SPRING_CLOUD_CONSUL))
+        .as("%s", Stack.SPRING_CLOUD_CONSUL)
+        .matches(example.springCloudConsul());
+    assertThat(example.observation().of(Stack.STARTER))
+        .as("%s", Stack.STARTER)
+        .matches(example.starter());
   }
 
   private Example example(Difference difference) throws IOException {

@@ -37,8 +37,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ReflectionUtils;
 
-/// The application under test. It knows neither library, and uses only what Spring Boot 3.5 and 4
-/// have in common. It has a web server if its arguments have `server.port`.
+/// The application under test. It knows neither library. It has a web server if its arguments have
+/// `server.port`.
 ///
 /// Threading: confined to the thread of the tests.
 public final class Probe implements Function<String, Map<String, String>>, AutoCloseable {

@@ -17,7 +17,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Gives both libraries the same properties of Spring Cloud Consul. Each start has a web server, so
-/// there are fewer seeds than in [SameValuesTest], and a seed uses one version of Spring Boot.
+/// there are fewer seeds than in [SameValuesTest].
 @ProcessTier
 @ConsulTest
 class SameDiscoveryTest {
@@ -27,7 +27,6 @@ class SameDiscoveryTest {
   void registersAndChoosesWhatSpringCloudConsulDoes(
       Gen gen, TestConsul consul, @TempDir Path directory) throws IOException {
     Testbed testbed = new Testbed(consul, directory);
-    Stack.Pair pair = gen.oneOf(Stack.PAIRS);
     Map<String, String> properties = new TreeMap<>();
     addRegistration(gen, properties);
     addServers(gen, properties);
@@ -48,9 +47,9 @@ class SameDiscoveryTest {
     // Difference.HEALTHY_INSTANCES
     Launch equivalent = hasCritical ? launch.with(DISCOVERY + "query-passing", "true") : launch;
     Testbed.assertSame(
-        observe(testbed, pair.springCloudConsul(), equivalent),
-        observe(testbed, pair.starter(), launch),
-        pair.starter() + " with\n" + launch);
+        observe(testbed, Stack.SPRING_CLOUD_CONSUL, equivalent),
+        observe(testbed, Stack.STARTER, launch),
+        Stack.STARTER + " with\n" + launch);
   }
 
   private static Map<String, String> observe(Testbed testbed, Stack stack, Launch launch)

@@ -32,23 +32,21 @@ class SameValuesTest {
     Map<String, String> pushed = layout.keys().written();
     String input = launch + Launch.describe("key", keys.written());
 
-    for (Stack.Pair pair : Stack.PAIRS) {
-      testbed.write(keys.equivalent());
-      Map<String, String> expected = testbed.values(pair.springCloudConsul(), equivalent);
-      testbed.write(keys.written());
-      try (Application running = testbed.start(pair.starter(), launch)) {
-        Testbed.assertSame(
-            comparable(expected, keys),
-            comparable(Testbed.values(running), keys),
-            pair.starter() + ", apart from " + keys.differences() + ", with\n" + input);
+    testbed.write(keys.equivalent());
+    Map<String, String> expected = testbed.values(Stack.SPRING_CLOUD_CONSUL, equivalent);
+    testbed.write(keys.written());
+    try (Application running = testbed.start(Stack.STARTER, launch)) {
+      Testbed.assertSame(
+          comparable(expected, keys),
+          comparable(Testbed.values(running), keys),
+          Stack.STARTER + ", apart from " + keys.differences() + ", with\n" + input);
 
-        testbed.write(pushed);
-        try (Application fresh = testbed.start(pair.starter(), launch)) {
-          awaitSameValues(
-              fresh,
-              running,
-              pair.starter() + " with\n" + input + Launch.describe("pushed key", pushed));
-        }
+      testbed.write(pushed);
+      try (Application fresh = testbed.start(Stack.STARTER, launch)) {
+        awaitSameValues(
+            fresh,
+            running,
+            Stack.STARTER + " with\n" + input + Launch.describe("pushed key", pushed));
       }
     }
   }

@@ -22,31 +22,29 @@ import org.consulkv.client.ConsulClient;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.spring.ConsulInstances;
 
-/// One version of Spring Boot with either the starter or Spring Cloud Consul, in a class loader of
-/// its own. All tests share the four stacks, because loading Spring takes longer than ten starts.
+/// Spring Boot with either the starter or Spring Cloud Consul, in a class loader of its own. All
+/// tests share the two stacks, because loading Spring takes longer than ten starts.
 ///
 /// Threading: confined to the thread of the tests.
 final class Stack {
-  /// The two stacks of one version of Spring Boot.
-  record Pair(Stack springCloudConsul, Stack starter) {}
-
-  static final List<Pair> PAIRS = List.of(pair(3), pair(4));
+  static final Stack SPRING_CLOUD_CONSUL = load(false);
+  static final Stack STARTER = load(true);
 
   private final String name;
   private final boolean isStarter;
   private final ClassLoader loader;
 
-  private static Pair pair(int boot) {
+  private static Stack load(boolean isStarter) {
     try {
-      return new Pair(new Stack(boot, false), new Stack(boot, true));
+      return new Stack(isStarter);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private Stack(int boot, boolean isStarter) throws IOException {
+  private Stack(boolean isStarter) throws IOException {
     this.isStarter = isStarter;
-    name = (isStarter ? "the starter" : "Spring Cloud Consul") + " on Spring Boot " + boot;
+    name = isStarter ? "the starter" : "Spring Cloud Consul";
     // Each stack's Logback would take over java.util.logging, which they all share.
     Pattern omitted =
         Pattern.compile(
@@ -57,7 +55,7 @@ final class Stack {
       classPath.add(locationOf(ConsulClient.class));
       classPath.add(locationOf(Transport.class));
     }
-    String jars = Files.readString(Path.of("boot" + boot, "target", "classpath")).strip();
+    String jars = Files.readString(Path.of("application", "target", "classpath")).strip();
     for (String jar : jars.split(File.pathSeparator, -1)) {
       Path file = Path.of(jar);
       if (!omitted.matcher(file.getFileName().toString()).find()) {

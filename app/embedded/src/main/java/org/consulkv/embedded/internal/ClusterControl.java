@@ -2,11 +2,7 @@ package org.consulkv.embedded.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +12,7 @@ import org.consulkv.embedded.EmbeddedCluster;
 import org.jspecify.annotations.Nullable;
 
 /// Controls an [EmbeddedCluster] with lines of text. `consul-kv-junit` uses it from another class
-/// loader or process. It is not meant for applications.
+/// loader. It is not meant for applications.
 ///
 /// Threading: calls must not overlap.
 public final class ClusterControl implements UnaryOperator<String> {
@@ -24,28 +20,6 @@ public final class ClusterControl implements UnaryOperator<String> {
 
   /// Creates an instance without a cluster; the command `start` starts one.
   public ClusterControl() {}
-
-  /// Executes the commands of standard input. It stops the cluster when the input ends, so that the
-  /// process never outlives its parent.
-  public static void main(String[] args) throws IOException {
-    ClusterControl control = new ClusterControl();
-    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        try {
-          reply("ok", control.apply(line));
-        } catch (RuntimeException e) {
-          reply("error", e.toString());
-        }
-      }
-    } finally {
-      control.stop();
-    }
-  }
-
-  /// The prefix separates replies from messages of the JVM.
-  private static void reply(String status, String text) {
-    System.out.println("consul-kv-" + status + " " + URLEncoder.encode(text, UTF_8));
-  }
 
   /// Executes a command, whose words are separated by spaces, and returns its result.
   @Override

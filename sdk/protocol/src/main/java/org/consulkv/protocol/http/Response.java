@@ -72,7 +72,7 @@ public final class Response implements AutoCloseable {
   public static long parseIndex(String header) {
     try {
       return header.isEmpty() ? 0 : Long.parseUnsignedLong(header);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw new ClientError("the X-Consul-Index " + header + " is not a number");
     }
   }
@@ -135,7 +135,7 @@ public final class Response implements AutoCloseable {
   public void detach() {
     try (this) {
       body = new ByteArrayInputStream(body.readNBytes(MEMORY_BYTES));
-    } catch (IOException e) {
+    } catch (IOException _) {
       body = InputStream.nullInputStream(); // the status says enough
     }
   }

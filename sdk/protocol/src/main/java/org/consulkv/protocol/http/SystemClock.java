@@ -41,16 +41,13 @@ public class SystemClock implements ClientClock {
     try {
       event.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
       return true;
-    } catch (TimeoutException | ExecutionException | CancellationException e) {
+    } catch (TimeoutException | ExecutionException | CancellationException _) {
       return event.isDone(); // its failure is for the caller to read
     }
   }
 
   @Override
   public Thread start(String name, Runnable task) {
-    var thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().name(name).daemon().start(task);
   }
 }

@@ -30,7 +30,7 @@ public final class JsonReader {
   private int line = 1;
   private boolean locating;
   private boolean relaxed;
-  private IntPredicate keepsEntry = at -> true;
+  private IntPredicate keepsEntry = _ -> true;
   private boolean keeping = true;
 
   private JsonReader(byte[] text, int limit, @Nullable InputStream rest) {

@@ -53,7 +53,7 @@ public final class JsonWriter {
     printer.accept(writer.value(value).toString());
   }
 
-  @SuppressWarnings("IfChainToSwitch") // Java 17 has no switch over types
+  @SuppressWarnings("IfChainToSwitch") // linking it would delay the start of a command
   private StringBuilder value(@Nullable Object value) {
     if (value instanceof JsonObject object) {
       object(object);

@@ -143,7 +143,7 @@ public final class LockRequests {
             write("unlock", lock.key(), flags, lock.value()).put("Session", lock.session()),
             write("lock", lock.key(), flags, lock.value()).put("Session", lock.session()));
     return writeIf(transport.put("/v1/txn").param("details", ""), key, operations)
-        .map(keys -> keys.pairs().get(keys.pairs().size() - 1));
+        .map(keys -> keys.pairs().getLast());
   }
 
   /// A key that a session has locked.

@@ -140,7 +140,7 @@ public final class Permit extends Contender {
       if (JsonReader.read(Base64.getDecoder().decode(base64)) instanceof JsonObject content) {
         return content;
       }
-    } catch (JsonError | IllegalArgumentException e) {
+    } catch (JsonError | IllegalArgumentException _) {
       // The error below says all that is useful.
     }
     throw new ClientError("the semaphore's list of holders is invalid");

@@ -73,7 +73,7 @@ public final class Heartbeats implements AutoCloseable {
         step(stepNanos);
         clock.await(woken, schedule.pause(stepNanos, clock.nanos()));
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

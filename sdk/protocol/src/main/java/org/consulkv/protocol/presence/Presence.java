@@ -177,7 +177,7 @@ public final class Presence {
     void awaitAnswer() {
       try {
         late = !clock.await(answered, SETTLE.minus(clock.since(sentNanos)));
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -57,7 +57,7 @@ class PresenceRequest {
 
   /// Whether the leader may have seen an older request after the newest one.
   private static boolean isOvertaken(List<PresenceRequest> open) {
-    PresenceRequest newest = open.get(open.size() - 1);
+    PresenceRequest newest = open.getLast();
     return newest.accepted
         && open.stream()
             .anyMatch(old -> !old.equals(newest) && old.accepted && !old.precedes(newest));

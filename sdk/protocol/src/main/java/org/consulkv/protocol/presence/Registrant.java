@@ -92,7 +92,7 @@ public final class Registrant {
   public void define(Request request, JsonObject service) {
     String token = request.transport().token();
     request.header(HEADER, startMicros + (takesOver ? TAKEOVER : ""));
-    RegistrationMode actual = requested.register(request, service, warning -> {});
+    RegistrationMode actual = requested.register(request, service, _ -> {});
     mode = actual == RegistrationMode.AGENTLESS ? actual : requested;
     defined = true;
     definitionToken = token;

@@ -62,7 +62,7 @@ public enum RegistrationMode {
 
   /// Sends a change of an existing instance.
   public void change(Request request) {
-    if (sendOk(request, warning -> {}) != AGENTLESS && this == AGENTLESS) {
+    if (sendOk(request, _ -> {}) != AGENTLESS && this == AGENTLESS) {
       throw unsupported("It has changed its local instance instead");
     }
   }

@@ -199,7 +199,7 @@ public final class ServiceRegistration {
     change(() -> {
       List<JsonObject> checks = new ArrayList<>(service.objects("Checks"));
       if (hasCarrier) {
-        checks.remove(checks.size() - 1);
+        checks.removeLast();
       }
       checks.add(registrant.carrier(notes));
       service.put("Checks", checks);

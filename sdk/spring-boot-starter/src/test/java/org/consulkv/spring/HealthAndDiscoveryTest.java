@@ -1,8 +1,0 @@
-package org.consulkv.spring;
-
-import org.consulkv.spring.portable.HealthAndDiscoveryCases;
-import org.consulkv.testkit.tier.ProcessTier;
-
-/// Runs the cases on Spring Boot 4.
-@ProcessTier
-class HealthAndDiscoveryTest extends HealthAndDiscoveryCases {}
