@@ -229,7 +229,7 @@ public final class ServiceRegistration {
   }
 
   /// With the reason of a restart, it neither replaces nor ends the maintenance of an operator,
-  /// unless the agent is of release 2.2 or of Consul.
+  /// unless the agent is one of Consul.
   public void setMaintenance(boolean isOn, String reason) {
     Request request =
         limited()

@@ -46,7 +46,6 @@ final class Deployment implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
   private final Path folder;
-  private final boolean isForUpgrade;
   private final Network network = Network.of(NAMES.size());
   private final List<Node> agents = new ArrayList<>();
   private final Map<Node, Integer> starts = new ConcurrentHashMap<>();
@@ -55,9 +54,8 @@ final class Deployment implements AutoCloseable {
 
   record Token(String accessor, String secret) {}
 
-  private Deployment(Path folder, boolean isForUpgrade) {
+  private Deployment(Path folder) {
     this.folder = folder;
-    this.isForUpgrade = isForUpgrade;
   }
 
   /// Starts the agents, and returns when all of them serve requests and have their tokens.
@@ -75,7 +73,7 @@ final class Deployment implements AutoCloseable {
 
   private static Deployment start(
       Path folder, boolean isForUpgrade, UnaryOperator<NodeSettings> change) {
-    var deployment = new Deployment(folder, isForUpgrade);
+    var deployment = new Deployment(folder);
     try {
       deployment.startAgents(/* tls= */ isForUpgrade, change);
       return deployment;
