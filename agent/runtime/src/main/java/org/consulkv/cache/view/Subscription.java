@@ -7,6 +7,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.cache.view.SubscriptionState.Closed;
+import org.consulkv.cache.view.SubscriptionState.Empty;
+import org.consulkv.cache.view.SubscriptionState.Idle;
+import org.consulkv.cache.view.SubscriptionState.Live;
+import org.consulkv.cache.view.SubscriptionState.Unconfirmed;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.rate.TokenBucket;
@@ -37,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// Keeps one view up to date. While the view is _followed_, a loop of blocking calls (polls) waits
 /// for changes. Readers that need a more recent answer make calls of their own, which they share.
 /// So several calls can be in flight, to different servers, and be answered in any order. Answers,
-/// failed polls and invalidations move the view between the five kinds of [State].
+/// failed polls and invalidations move the view between the five kinds of [SubscriptionState].
 ///
 /// Invariants:
 ///
@@ -88,7 +93,7 @@ final class Subscription<E> {
   private final SharedCall stale;
   private final SharedCall linearizable;
 
-  private volatile State<E> state = new Empty<>(new ChangeSignal());
+  private volatile SubscriptionState<E> state = new Empty<>(new ChangeSignal());
 
   /// The provenance of the latest applied reply. It is kept when the copy is dropped, so that the
   /// next view is not older.
@@ -118,53 +123,6 @@ final class Subscription<E> {
   private int promptWaiters;
 
   private volatile @Nullable Future<?> poll;
-
-  sealed interface State<E> {
-    /// Fires when the view or [#isLive] changes.
-    ChangeSignal replaced();
-
-    default @Nullable ViewCopy<E> copy() {
-      return null;
-    }
-
-    /// Whether the loop runs, and has a server that has a leader.
-    default boolean isLive() {
-      return this instanceof Live;
-    }
-
-    /// The number of this agent's writes that the view includes; -1 if that is unknown.
-    default long writes() {
-      return -1;
-    }
-
-    default @Nullable View<E> view() {
-      ViewCopy<E> copy = copy();
-      return copy == null ? null : copy.view();
-    }
-
-    default boolean isEmpty() {
-      View<E> view = view();
-      return view == null || view.isEmpty();
-    }
-  }
-
-  /// There is no copy. The first answer makes the view idle or live.
-  record Empty<E>(ChangeSignal replaced) implements State<E> {}
-
-  /// Nothing keeps the copy current, so it ages. A successful poll makes it live, and so does a
-  /// reader's call to a server with a leader while the view is followed.
-  record Idle<E>(ViewCopy<E> copy, long writes, ChangeSignal replaced) implements State<E> {}
-
-  /// The loop keeps the copy current. It becomes idle when a poll fails or following ends.
-  record Live<E>(ViewCopy<E> copy, long writes, ChangeSignal replaced) implements State<E> {}
-
-  /// [#invalidate] found the copy outdated. Blocking queries keep waiting on a live one, but new
-  /// readers need an answer from a server. The state ends when an answer replaces the copy.
-  record Unconfirmed<E>(ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal replaced)
-      implements State<E> {}
-
-  /// Final, after eviction, expiry, shutdown, or a denied or deleted token.
-  record Closed<E>(ChangeSignal replaced) implements State<E> {}
 
   /// The reason why the loop pauses, if a reader may end that pause. A backoff after a failure is
   /// `NONE`, because readers must not shorten it.
@@ -213,7 +171,7 @@ final class Subscription<E> {
     return key;
   }
 
-  State<E> state() {
+  SubscriptionState<E> state() {
     return state;
   }
 
@@ -230,11 +188,11 @@ final class Subscription<E> {
 
   /// The copy with its present age; null if there is none that may be used without a server.
   @Nullable ViewCopy<E> lastKnown() {
-    State<E> now = state;
+    SubscriptionState<E> now = state;
     return now instanceof Unconfirmed ? null : aged(now);
   }
 
-  private @Nullable ViewCopy<E> aged(State<E> of) {
+  private @Nullable ViewCopy<E> aged(SubscriptionState<E> of) {
     ViewCopy<E> copy = of.copy();
     return of.isLive() && copy != null
         ? copy.currentAt(now() - CachePolicy.DETECTION.toNanos())
@@ -447,7 +405,7 @@ final class Subscription<E> {
       return CompletableFuture.failedFuture(NoViewException.refused("the view was closed"));
     }
     long writes = context.cluster().router().writes();
-    State<E> base = state;
+    SubscriptionState<E> base = state;
     View<E> view = base.view();
     CompletableFuture<Reply<Object>> sent =
         context
@@ -498,7 +456,7 @@ final class Subscription<E> {
 
   /// Stores the poll so that it can be cancelled. Returns false if the view has changed or was
   /// closed since the poll was built.
-  private synchronized boolean keepPoll(Future<?> sent, State<E> base) {
+  private synchronized boolean keepPoll(Future<?> sent, SubscriptionState<E> base) {
     Invariant.check(poll == null || poll.isDone(), "a view has two polls");
     poll = sent;
     return !isClosed() && Objects.equals(state.view(), base.view());
@@ -506,7 +464,7 @@ final class Subscription<E> {
 
   /// Applies a reply, unless the view has changed since the call started. Returns false if the call
   /// must be repeated: it is a reader's, and the view has not reached the position of its reply.
-  private boolean receive(Call call, State<E> base, long writes, Reply<?> reply) {
+  private boolean receive(Call call, SubscriptionState<E> base, long writes, Reply<?> reply) {
     context.count(CounterMetric.CACHE_FETCH_SUCCESS, 1);
     context.count(CounterMetric.VIEWS_RECEIVED, reply.bytes());
     wasRefused = false;
@@ -522,8 +480,8 @@ final class Subscription<E> {
       forget();
       throw new ApiException(ErrorKind.TOO_LARGE, "the view is too large for this agent");
     }
-    State<E> previous;
-    State<E> current;
+    SubscriptionState<E> previous;
+    SubscriptionState<E> current;
     synchronized (this) {
       if (views.invalidation.isObsolete(key, sent)) {
         throw NoViewException.outage("the server has an obsolete state");
@@ -543,7 +501,7 @@ final class Subscription<E> {
     return true;
   }
 
-  private State<E> advance(Call call, ViewCopy<E> next, long writes) {
+  private SubscriptionState<E> advance(Call call, ViewCopy<E> next, long writes) {
     if (known.cluster() != 0 && !known.hasTimelineOf(next.provenance())) {
       context.count(CounterMetric.VIEWS_RESETS, 1);
       LOG.debug("view was reset, because the servers have a restored or another state");
@@ -563,7 +521,8 @@ final class Subscription<E> {
 
   /// Returns the next state with a copy. An outdated copy stays unconfirmed.
   @SuppressWarnings("ReferenceEquality") // each reply has its own provenance
-  private State<E> holding(ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal signal) {
+  private SubscriptionState<E> holding(
+      ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal signal) {
     if (state instanceof Unconfirmed<E> old && old.copy.provenance() == copy.provenance()) {
       return new Unconfirmed<>(copy, isLive, writes, signal);
     }
@@ -571,7 +530,8 @@ final class Subscription<E> {
   }
 
   /// Notifies the readers, and lets the loop continue from the new view.
-  private void publish(State<E> previous, State<E> current, boolean byPoll) {
+  private void publish(
+      SubscriptionState<E> previous, SubscriptionState<E> current, boolean byPoll) {
     boolean hasChanged = !Objects.equals(current.view(), previous.view());
     if (hasChanged) {
       views.tokens.received(this);
@@ -677,7 +637,7 @@ final class Subscription<E> {
   /// @param isRevoked whether the token no longer exists, which ends the view
   /// @return whether it was outdated
   boolean invalidate(Invalidation.Test test, boolean isRevoked) {
-    State<E> now;
+    SubscriptionState<E> now;
     synchronized (this) {
       now = state;
       ViewCopy<E> copy = now.copy();

@@ -164,7 +164,7 @@ public final class ViewReads {
       implements BlockingQuery<R> {
     @Override
     public Indexed<R> evaluate(Snapshot meter, WatchSet watches) {
-      Subscription.State<E> state = subscription.state();
+      SubscriptionState<E> state = subscription.state();
       watches.add(state.replaced());
       View<E> view = state.view();
       if (view == null || (!state.isLive() && (needsLeader || subscription.isRefused()))) {

@@ -363,7 +363,7 @@ public final class Views implements AutoCloseable {
   }
 
   <E> CompletableFuture<ViewAnswer<View<E>>> get(Subscription<E> subscription, Demand demand) {
-    Subscription.State<E> state = subscription.state();
+    SubscriptionState<E> state = subscription.state();
     ViewCopy<E> copy = state.copy();
     // A missing name that is rarely asked for costs more as a subscription than as single calls.
     if (demand.follows()
@@ -404,7 +404,7 @@ public final class Views implements AutoCloseable {
 
   /// Returns the cached view if it is recent enough for the reader, or null if a call is needed.
   private <E> @Nullable ViewAnswer<View<E>> ifRecent(
-      Subscription<E> subscription, Subscription.State<E> state, ViewCopy<E> copy, Demand demand) {
+      Subscription<E> subscription, SubscriptionState<E> state, ViewCopy<E> copy, Demand demand) {
     if (subscription.canFollow()) {
       return policy.acceptsFollowed(demand)
               && isLive(state)
@@ -431,7 +431,7 @@ public final class Views implements AutoCloseable {
     return policy.acceptsInOutage(demand, Duration.ZERO);
   }
 
-  boolean isLive(Subscription.State<?> state) {
+  boolean isLive(SubscriptionState<?> state) {
     ViewCopy<?> copy = state.copy();
     return state.isLive() && copy != null && !copy.hasExpired(context.clock().nanos());
   }
