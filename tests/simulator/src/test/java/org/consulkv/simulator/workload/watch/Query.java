@@ -115,7 +115,9 @@ sealed interface Query {
     public Map.Entry<String, String> row(JsonNode element) {
       KeyValue entry = KeyValue.of(element);
       return row(
-          element.path("Key").asString(element.asString()), entry.value(), entry.modifyIndex());
+          (element.isString() ? element : element.path("Key")).asString(),
+          entry.value(),
+          entry.modifyIndex());
     }
 
     private Map.Entry<String, String> row(String key, String value, long modifyIndex) {
