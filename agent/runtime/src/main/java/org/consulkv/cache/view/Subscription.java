@@ -523,7 +523,7 @@ final class Subscription<E> {
   @SuppressWarnings("ReferenceEquality") // each reply has its own provenance
   private SubscriptionState<E> holding(
       ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal signal) {
-    if (state instanceof Unconfirmed<E> old && old.copy.provenance() == copy.provenance()) {
+    if (state instanceof Unconfirmed<E> old && old.copy().provenance() == copy.provenance()) {
       return new Unconfirmed<>(copy, isLive, writes, signal);
     }
     return isLive ? new Live<>(copy, writes, signal) : new Idle<>(copy, writes, signal);
