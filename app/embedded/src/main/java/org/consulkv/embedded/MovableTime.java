@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.ports.BlockingThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
+import org.jspecify.annotations.Nullable;
 
 /// Time that passes like real time and can also be moved forward.
 ///
@@ -21,6 +24,7 @@ final class MovableTime implements Clock, Timers, AutoCloseable {
   private final SystemTimers real = new SystemTimers();
   private final long originNanos = System.nanoTime();
   private final Map<Task, Scheduled> pending = new HashMap<>();
+  private final CountedThreads threads = new CountedThreads();
   private volatile long movedNanos;
   private volatile long dateMovedNanos;
 
@@ -43,14 +47,20 @@ final class MovableTime implements Clock, Timers, AutoCloseable {
     return task;
   }
 
+  @Override
+  public BlockingThreads threads() {
+    return threads;
+  }
+
   /// Moves the time, and returns when the tasks that became due have run, in the order of their
-  /// deadlines.
+  /// deadlines, and all blocking work has ended or waits.
   void advance(Duration amount) {
     // On the timer thread, so that tasks never run concurrently.
     CompletableFuture.runAsync(
             () -> move(amount.toNanos()).forEach(Task::run),
             action -> real.after(Duration.ZERO, action))
         .join();
+    Polling.until("background work to pause", () -> threads.running.get() == 0);
   }
 
   /// Sets the date back to the real one. Monotonic time and timers are not affected.
@@ -83,6 +93,30 @@ final class MovableTime implements Clock, Timers, AutoCloseable {
   @Override
   public void close() {
     real.close();
+  }
+
+  private static final class CountedThreads implements BlockingThreads {
+    /// The tasks that have not ended, and await nothing.
+    private final AtomicInteger running = new AtomicInteger();
+
+    @Override
+    public void execute(Runnable task) {
+      running.incrementAndGet();
+      VIRTUAL.execute(() -> {
+        try {
+          task.run();
+        } finally {
+          running.decrementAndGet();
+        }
+      });
+    }
+
+    @Override
+    public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
+      CompletableFuture<T> counted = future.whenComplete((_, _) -> running.incrementAndGet());
+      running.decrementAndGet();
+      return BlockingThreads.super.await(counted);
+    }
   }
 
   private final class Task implements Scheduled {

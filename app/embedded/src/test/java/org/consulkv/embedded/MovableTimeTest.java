@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,28 @@ class MovableTimeTest {
     time.advance(Duration.ofHours(3));
     time.advance(Duration.ofHours(1));
     assertThat(ran).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void waitsUntilTheBlockingRoundsThatBecomeDueWaitAgain() {
+    Duration hour = Duration.ofHours(1);
+    try (PeriodicTask task =
+        PeriodicTask.blocking(
+            "test",
+            time,
+            Backoff.EVERY_SECOND,
+            round -> {
+              ran.add(ran.size());
+              round.sleep(hour);
+              ran.add(ran.size());
+              return hour;
+            })) {
+      task.startAfter(hour);
+      for (int hours = 1; hours <= 200; hours++) {
+        time.advance(hour);
+        assertThat(ran).hasSize(hours);
+      }
+    }
   }
 
   @Test
