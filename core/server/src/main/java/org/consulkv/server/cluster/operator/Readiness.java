@@ -26,6 +26,10 @@ public record Readiness(boolean ready, String description) {
   static final Readiness NO_LEADER = not("this server knows no leader");
   static final Readiness NOT_CURRENT =
       not("this server is behind the leader, or no majority confirms the leader");
+  static final Readiness OLD_STATE =
+      not(
+          "the state version is below 5; if the leader runs release 2.3, run \"consul operator"
+              + " upgrade finalize\" there");
   static final Readiness NO_TOKENS = not("the tokens of the new cluster do not exist yet");
 
   private static Readiness not(String reason) {
@@ -53,9 +57,11 @@ public record Readiness(boolean ready, String description) {
 
     @Override
     public CompletableFuture<Readiness> run(Context context) {
+      boolean isOld = context.store().snapshot().isOfOldRelease(); // no read barrier would pass
       return context
           .capability(RaftOperations.class)
-          .readiness(context.reads()::catchUp)
+          .readiness(isOld ? () -> completedFuture(null) : context.reads()::catchUp)
+          .thenApply(readiness -> readiness.ready() && isOld ? OLD_STATE : readiness)
           .thenApply(readiness -> readiness.ready() && awaitsTokens ? NO_TOKENS : readiness);
     }
   }

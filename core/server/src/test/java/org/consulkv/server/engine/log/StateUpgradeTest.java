@@ -372,9 +372,9 @@ class StateUpgradeTest {
 
     assertThatThrownBy(server.reads()::snapshot).isInstanceOf(UnusableStateException.class);
     log.nameLeader("other");
-    CompletableFuture<Readiness> readiness = execute(server, new Readiness.Probe(false));
-    time.advance(Duration.ofMinutes(1));
-    assertThat(readiness).isCompletedWithValueMatching(it -> !it.ready());
+    assertThat(execute(server, new Readiness.Probe(false)))
+        .isCompletedWithValueMatching(
+            it -> !it.ready() && it.description().contains("upgrade finalize"));
     apply(new Command.RaiseVersion(PREVIOUS));
     assertThat(server.reads().snapshot().version()).isEqualTo(PREVIOUS);
   }
