@@ -194,7 +194,7 @@ public final class Registrations {
       // A program that registers itself must not end the maintenance of an operator.
       state
           .check(Check.SERVICE_MAINTENANCE + service.id())
-          .filter(it -> dropsChecks || !it.check().type().equals(Check.RESTART))
+          .filter(it -> dropsChecks || !Maintenance.isRestart(it.check()))
           .ifPresent(checks::add);
     }
     if (files != null) {

@@ -5,7 +5,7 @@ package org.consulkv.base.check;
 /// failure of the check `service:ID`, which shows that the command itself has died.
 ///
 /// The agent that gets this reason gives the check of the maintenance mode the type `restart`. One
-/// of release 2.2 does not, so the command line cannot rely on that type.
+/// of HashiCorp Consul does not, so the command line cannot rely on that type.
 public final class RestartReason {
   public static final String TEXT = "Restarting for a change of configuration";
 

@@ -85,8 +85,10 @@ public final class Maintenance {
     return !isRestart(requested) || stored.filter(Maintenance::isRestart).isPresent();
   }
 
-  private static boolean isRestart(Check check) {
-    return check.type().equals(Check.RESTART);
+  /// Whether a maintenance mode is that of a restart. The reason decides, because data of state
+  /// version 4 has such checks without their type.
+  public static boolean isRestart(Check check) {
+    return !check.serviceId().isEmpty() && RestartReason.matches(check.notes());
   }
 
   /// An authorized change for an agent.

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.agentless;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.check.RestartReason;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -10,6 +11,7 @@ import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +54,32 @@ class RestartMaintenanceTest {
     assertThat(reason()).isEqualTo("repair");
   }
 
+  @Test
+  void endsARestartThatStateVersion4HasStoredWithoutItsType() {
+    var stored =
+        new Check(
+            "n1",
+            Check.SERVICE_MAINTENANCE + "a",
+            "Service Maintenance Mode",
+            Check.CRITICAL,
+            RestartReason.TEXT,
+            "",
+            "a",
+            "web",
+            null,
+            "maintenance",
+            "",
+            "",
+            0,
+            Check.Definition.NONE,
+            0,
+            0);
+    web.start("a", ZERO);
+    send("+restart").join();
+
+    assertThat(Maintenance.changes(Optional.of(stored), false, check().orElseThrow())).isTrue();
+  }
+
   private CompletableFuture<Void> send(String step) {
     String reason = step.substring(1).replace("restart", RestartReason.TEXT);
     return web.node.run(
@@ -59,12 +87,14 @@ class RestartMaintenanceTest {
   }
 
   private String reason() {
+    return check().map(Check::notes).orElse("none");
+  }
+
+  private Optional<Check> check() {
     return web.state()
         .first(
             CatalogTables.CHECK_ID,
             AgentlessNode.scoped(Check.SERVICE_MAINTENANCE + "a"),
-            WatchSet.NONE)
-        .map(Check::notes)
-        .orElse("none");
+            WatchSet.NONE);
   }
 }
