@@ -32,10 +32,6 @@ updates:
       npm:
         patterns: ["*"]
         update-types: [minor, patch]
-    ignore:
-      # Only for type checks, so they have the versions in api/ui/pom.xml.
-      - { dependency-name: lit }
-      - { dependency-name: uplot }
 
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/tools]

@@ -43,6 +43,8 @@ jobs:
       - uses: actions/checkout@v7
       # The launcher has to find Homebrew's JDK by itself.
       - run: brew install openjdk@25 maven
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: .ci/first-run
 
   newest-jdk:

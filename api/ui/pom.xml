@@ -11,112 +11,25 @@
   <name>consul-kv-ui</name>
   <description>The files of the web interface</description>
 
-  <!-- Packages of npm, from whichever of mvnpm and WebJars has the later release in Maven Central. Transitive dependencies are excluded
-       because both declare them as version ranges. -->
-  <dependencies>
-    <dependency>
-      <groupId>org.mvnpm</groupId>
-      <artifactId>lit</artifactId>
-      <version>3.3.3</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId>
-      <artifactId>lit-html</artifactId>
-      <version>3.3.3</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId>
-      <artifactId>lit-element</artifactId>
-      <version>4.2.2</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lit</groupId>
-      <artifactId>reactive-element</artifactId>
-      <version>2.1.2</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <version>1.6.30</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>js-yaml</artifactId>
-      <version>4.3.3</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-  </dependencies>
-
   <build>
     <plugins>
-      <!-- Copies the files that the interface uses out of these jars, so the agent opens one jar instead of seven. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>libraries</id>
             <phase>generate-resources</phase>
             <goals>
-              <goal>unpack-dependencies</goal>
+              <goal>exec</goal>
             </goals>
             <configuration>
-              <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
-              <includes>
-                **/LICENSE,**/lit/*/index.js,**/lit-html.js,**/is-server.js,**/directive.js,**/directive-helpers.js,
-                **/directives/repeat.js,**/directives/live.js,**/lit-element.js,
-                **/reactive-element.js,**/css-tag.js,**/uPlot.esm.js,**/uPlot.min.css,**/js-yaml.mjs
-              </includes>
-              <excludes>**/development/**,**/node/**</excludes>
-              <fileMappers>
-                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  <pattern>^META-INF/resources/(?:_static|webjars)/([^/]+)/[^/]+/</pattern>
-                  <replacement>$1/</replacement>
-                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-              </fileMappers>
-              <outputDirectory>${project.build.outputDirectory}/org/consulkv/ui/assets/lib</outputDirectory>
-              <overWriteReleases>true</overWriteReleases>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/copy-libraries</argument>
+                <argument>${project.build.directory}/npm</argument>
+                <argument>${project.build.outputDirectory}/org/consulkv/ui/assets/lib</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

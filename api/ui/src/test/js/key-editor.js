@@ -59,6 +59,25 @@ export function keyEditorTests() {
     assert.equal((await agent.json("kv-history/editor/daily"))[0].Message, "For a day");
   });
 
+  browserTest("accepts the YAML that programs read, and locates an error in the text as typed", async (page) => {
+    await visit(page, "kv/editor/lenient.yaml/edit");
+    const cases = [
+      ["a: &a {x: 1}\nb:\n  <<: *a\n  <<: *a", "<<: 1", "cannot merge mappings"],
+      ["a: !!binary aGk=\nb: !!set {x}\n2001-01-01: c\nyes: 1\non: 2", "a: 1\na: 2", "duplicated mapping key (2:1)"],
+      ["a: {{ b }}\n---\nc:\t[1]", "a: [\n", "within a flow collection (2:1)"],
+      ['- a: [\n1,\n]\n  b: "x\ny"', "a: {\nb: 1, b: 2\n}", "duplicated mapping key (2:7)"],
+    ];
+    for (const [valid, invalid, error] of cases) {
+      await field(page, "Value").fill(valid);
+      await see(page, /^Valid YAML/);
+      await field(page, "Value").fill(invalid);
+      await see(page, error);
+    }
+    await field(page, "Value").fill("a: [\n1\n]");
+    await save(page);
+    await saved(page, "editor/lenient.yaml", "a: [\n1\n]");
+  });
+
   browserTest("opens one dialog and submits once for a double click", async (page) => {
     await visit(page, "kv/editor/twice.yaml/edit");
     await field(page, "Value").fill("a: 1");

@@ -1,7 +1,9 @@
 package org.consulkv.app;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,22 +14,19 @@ import org.junit.jupiter.api.Test;
 
 /// Keeps the bill of materials of the web interface equal to the libraries that the build copies.
 class BillOfMaterialsTest {
-  private static final Pattern NPM_PACKAGE =
-      Pattern.compile(
-          "<groupId>org.(?:webjars.npm|mvnpm)(.*)<.*\\s+<artifactId>(.+)<.*\\s+<version>(.+)<");
+  private static final Pattern COPIED_PACKAGE = Pattern.compile("(?m)^copy (\\S+)");
 
   @Test
   void listsEveryLibraryOfTheWebInterfaceByItsNpmName() throws Exception {
+    JsonObject locked = read("../api/ui/package-lock.json").object("packages");
     List<String> packages =
-        NPM_PACKAGE
-            .matcher(Files.readString(Path.of("../api/ui/pom.xml")))
+        COPIED_PACKAGE
+            .matcher(Files.readString(Path.of("../api/ui/src/build/copy-libraries")))
             .results()
-            .map(jar ->
-                jar.group(1).replaceFirst(".at.(.+)", "@$1/") + jar.group(2) + "@" + jar.group(3))
+            .map(copy -> copy.group(1))
+            .map(name -> name + "@" + locked.object("node_modules/" + name).text("version"))
             .toList();
-    Object bill = JsonReader.read(Files.readAllBytes(Path.of("src/dist/share/sbom-ui.cdx.json")));
-    List<JsonObject> components =
-        bill instanceof JsonObject object ? object.objects("components") : List.of();
+    List<JsonObject> components = read("src/dist/share/sbom-ui.cdx.json").objects("components");
 
     assertThat(components)
         .isNotEmpty()
@@ -37,5 +36,9 @@ class BillOfMaterialsTest {
         .map(component -> component.text("purl"))
         .isEqualTo(
             packages.stream().map(name -> "pkg:npm/" + name.replaceFirst("^@", "%40")).toList());
+  }
+
+  private static JsonObject read(String file) throws IOException {
+    return (JsonObject) requireNonNull(JsonReader.read(Files.readAllBytes(Path.of(file))));
   }
 }

@@ -55,7 +55,8 @@ class LauncherTest {
       mkdir -p 'my clone/app/src' maven; cd 'my clone'; mkdir core agent api extensions; touch pom.xml
       cp "$ROOT/consul" .; cp -R "$ROOT/app/src/build" "$ROOT/app/src/dist" app/src
       echo first >app/src/consul.jar; echo library >app/src/library.jar; touch app/src/consul-providers.jar
-      mv ../mvn ../maven; chmod +x ../maven/mvn; PATH=$FOLDER/maven:$PATH
+      mkdir tests; cp "$ROOT/tests/need-node" tests; echo 'echo v26.0.0' >../maven/node; touch ../maven/npm
+      mv ../mvn ../maven; chmod +x ../maven/*; PATH=$FOLDER/maven:$PATH
       fake_jdk "$FOLDER/jdk" 25; JAVA_HOME=$FOLDER/jdk
       """;
 
@@ -111,6 +112,18 @@ class LauncherTest {
             ran members
             client.aot command-large.aot command-run.aot command-tls.aot command.aot dev.aot server.aot
             """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rm ../maven/node, the PATH has none",
+    "rm ../maven/npm, needs npm",
+    "echo 'echo v24.1.0' >../maven/node, the PATH has v24.1.0"
+  })
+  void aBuildWithoutNodeJsSaysWhereToGetIt(String damage, String problem) throws Exception {
+    assertThat(withBusyBox(CLONE + damage + "; ! ./consul version"))
+        .hasLineCount(1)
+        .contains(problem, "https://nodejs.org");
   }
 
   @ParameterizedTest

@@ -61,7 +61,7 @@ export function detectLanguage(key, text) {
 export async function syntaxError(text, language) {
   try {
     if (language === "json") JSON.parse(text);
-    if (language === "yaml") (await import("js-yaml")).loadAll(text);
+    if (language === "yaml") (await import("./yaml.js")).validateYaml(text);
     return "";
   } catch (error) {
     const message = /** @type {Error} */ (error).message.split("\n\n")[0];
@@ -69,7 +69,7 @@ export async function syntaxError(text, language) {
   }
 }
 
-/** As at the end of the messages of js-yaml, V8 and SpiderMonkey. */
+/** As at the end of the messages of validateYaml, V8 and SpiderMonkey. */
 const POSITION = /(?:\((\d+):\d+\)|\(line (\d+)(?: column \d+)?\)|at line (\d+) column \d+ of the JSON data)$/;
 
 /**
