@@ -246,7 +246,7 @@ public final class AlertWatch {
     clock.pause(Retries.pauseAfter(clock, RETRY, error));
   }
 
-  /// Stores what was delivered, releases the lock, and lets the others go first.
+  /// Stores what was delivered, releases the lock, and leaves it to the others for a while.
   private void resign() {
     try {
       if (role instanceof Sender sender) {
