@@ -1,7 +1,7 @@
 # The image of consul-kv. Build it in the directory of the unpacked archive for Linux:
 #
 #   docker build -t consul-kv:VERSION -f share/container/Dockerfile .
-ARG BASE=debian:bookworm-slim
+ARG BASE=debian:trixie-slim
 
 FROM $BASE AS system
 # The tools are those that health checks and start scripts expect in Consul's image.

@@ -36,8 +36,8 @@ def wait_for(what, condition):
 
 
 def base_system():
-    """Returns the root file system, which is made once and never changed."""
-    return Path(subprocess.check_output([HERE.parent / "debian-root", *PACKAGES], text=True).strip())
+    """Returns the root file system of the oldest supported Debian, which is made once and never changed."""
+    return Path(subprocess.check_output([HERE.parent / "debian-root", "bookworm", *PACKAGES], text=True).strip())
 
 
 class Machine:
