@@ -22,7 +22,6 @@ import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.peer.ServerReport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,7 +174,8 @@ public final class ClusterBootstrap implements AutoCloseable {
       logProgress("not all servers voted for this one, will retry", "servers", "" + expect);
       roundsToSkip = randomSource.below(MAX_SKIPPED_ROUNDS);
       vote.release(self);
-      askAll(round, others, address -> clusterRpc.release(address, self), null);
+      askAll(
+          round, others, address -> clusterRpc.release(address, self).thenApply(_ -> true), false);
       return;
     }
     String cluster = randomSource.uuid().toString();
@@ -187,7 +187,7 @@ public final class ClusterBootstrap implements AutoCloseable {
   /// Calls the servers concurrently.
   ///
   /// @param failed stands for the answer of a call that fails
-  private static <T extends @Nullable Object> List<T> askAll(
+  private static <T> List<T> askAll(
       Round round,
       List<ServerInfo> servers,
       Function<InetSocketAddress, CompletableFuture<T>> call,
