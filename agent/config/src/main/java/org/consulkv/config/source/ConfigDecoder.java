@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class ConfigDecoder {
   private static final int MAX_LISTED_KEYS = 3;
 
+  /// Only so many errors get a hint, because each hint searches all keys.
+  private static final int MAX_HINTS = 10;
+
   private final KeySchema schema;
   private final String file;
   private final boolean showLines;
@@ -65,8 +68,10 @@ final class ConfigDecoder {
         value(prefix + spec.name(), spec, field.value(), into);
       }
     }
-    unknown.forEach((path, field) ->
-        error(field.line(), "invalid config key " + path, keyHint(field.name(), keys)));
+    unknown.forEach((path, field) -> {
+      String hint = errors.size() < MAX_HINTS ? keyHint(field.name(), keys) : "";
+      error(field.line(), "invalid config key " + path, hint);
+    });
   }
 
   /// Names the key of a flag with this name, or of this name in another block. Otherwise suggests
