@@ -247,8 +247,8 @@ final class Agents implements AutoCloseable {
   }
 
   /// Directs later calls to another agent than the one that sent this response.
-  void leaveAgentOf(Response response) {
-    failover.leave(response.address());
+  void leave(String address) {
+    failover.leave(address);
   }
 
   boolean hasSeveralAgents() {
@@ -593,26 +593,6 @@ final class Agents implements AutoCloseable {
   /// Rounds up to milliseconds, because the API reads zero as "not set".
   static String format(Duration duration) {
     return duration.plusNanos(999_999).toMillis() + "ms";
-  }
-
-  static Duration requirePositive(String name, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(name + " must be positive, not " + value);
-    }
-    return value;
-  }
-
-  static void requireNotNegative(String name, Duration value) {
-    if (value.isNegative()) {
-      throw new IllegalArgumentException(name + " must not be negative, but is " + value);
-    }
-  }
-
-  static String requireText(String name, String value) {
-    if (value.isEmpty()) {
-      throw new IllegalArgumentException(name + " must not be empty");
-    }
-    return value;
   }
 
   static String withQuery(String target, String parameters) {

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.retry.Retries.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -145,7 +146,11 @@ final class Background {
   }
 
   private static RuntimeException unchecked(Throwable failure) {
-    return failure instanceof RuntimeException error ? error : new CompletionException(failure);
+    return switch (failure) {
+      case ClientError error -> ConsulException.of(error);
+      case RuntimeException error -> error;
+      default -> new CompletionException(failure);
+    };
   }
 
   /// Ends all work within the timeout plus the longest drain time. A second caller waits for the
@@ -210,7 +215,7 @@ final class Background {
     await(jobs::isEmpty, startNanos, drain.plus(timeout));
     List<String> left = jobNames();
     if (!left.isEmpty()) {
-      String limit = Agents.format(drain.plus(timeout));
+      String limit = Durations.format(drain.plus(timeout));
       report(
           new ConsulException(
               Kind.TIMEOUT,
@@ -305,7 +310,7 @@ final class Background {
           if (backoff.record(e)) {
             failed(e);
           }
-          pause(backoff.next(e instanceof ConsulException call ? call.toClientError() : e));
+          pause(backoff.next(e instanceof ConsulException call ? call.error() : e));
         }
       }
     }

@@ -115,7 +115,7 @@ final class ChangeStream<K, C> implements Watch {
       Function<Json, K> keyOf,
       Group<K, C> group) {
     this.reads = reads.consistency() == Consistency.STALE ? reads.with(Consistency.DEFAULT) : reads;
-    this.transport = reads.transport();
+    this.transport = reads.transport().agents();
     this.target = target;
     this.streamTarget = this.reads.consistency().apply(streamTarget);
     this.asEvent = asEvent;
@@ -151,7 +151,7 @@ final class ChangeStream<K, C> implements Watch {
     Optional.ofNullable(task).ifPresent(Subscription::close);
   }
 
-  private C staleState(Agents.Response response) {
+  private C staleState(Answer response) {
     Map<K, Json> written = new LinkedHashMap<>();
     response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
     stale = true;
@@ -210,7 +210,7 @@ final class ChangeStream<K, C> implements Watch {
         && !rest.isNegative()
         && (feed.hasUnread() || body.awaitData(rest))) {
       read();
-      rest = Agents.rest(CATCH_UP, startNanos);
+      rest = Durations.rest(CATCH_UP, startNanos);
     }
   }
 

@@ -64,7 +64,7 @@ final class ConfigNotes {
     Request request =
         agent
             .forHints()
-            .get("/v1/kv/" + Agents.encode(prefix))
+            .get("/v1/kv/" + Targets.encode(prefix))
             .param("keys", "")
             .param("separator", "/")
             .param("stale", "");

@@ -13,8 +13,8 @@ public enum Consistency {
   String apply(String target) {
     return switch (this) {
       case DEFAULT -> target;
-      case CONSISTENT -> Agents.withQuery(target, "consistent");
-      case STALE -> Agents.withQuery(target, "stale");
+      case CONSISTENT -> Targets.withQuery(target, "consistent");
+      case STALE -> Targets.withQuery(target, "stale");
     };
   }
 }

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
-  private final Agents transport;
+  private final JdkTransport transport;
   private final Background background;
   private final Reads reads;
 
-  private ConsulClient(Agents transport, Background background, @Nullable StateDirectory state) {
-    this.transport = transport;
+  private ConsulClient(Agents agents, Background background, @Nullable StateDirectory state) {
+    this.transport = new JdkTransport(agents);
     this.background = background;
     this.reads =
         new Reads(
@@ -141,8 +141,9 @@ public final class ConsulClient implements AutoCloseable {
     if (!pathAndQuery.startsWith("/")) {
       throw new IllegalArgumentException("the path must start with a slash");
     }
-    Agents agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
-    return agents.send(method, pathAndQuery, body.getBytes(UTF_8)).text();
+    JdkTransport agents =
+        pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
+    return Answer.to(agents.request(method, pathAndQuery).body(body.getBytes(UTF_8))).text();
   }
 
   /// Deregisters all services and waits once for their drain time. Then stops all watches and
@@ -156,7 +157,7 @@ public final class ConsulClient implements AutoCloseable {
   /// callback.
   @Override
   public void close() {
-    background.close(transport::close);
+    background.close(transport.agents()::close);
   }
 
   /// The settings of a client.
@@ -280,7 +281,7 @@ public final class ConsulClient implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException unless it is positive
     public Builder timeout(Duration timeout) {
-      this.timeout = Agents.requirePositive("timeout", timeout);
+      this.timeout = Arguments.requirePositive("timeout", timeout);
       return this;
     }
 

@@ -134,6 +134,11 @@ public final class ConsulException extends RuntimeException {
     return error.causedBy(this);
   }
 
+  /// This failure as the protocols classify it.
+  ClientError error() {
+    return error;
+  }
+
   /// An error and its causes, which may form a cycle.
   static Stream<Throwable> causes(@Nullable Throwable error) {
     return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);

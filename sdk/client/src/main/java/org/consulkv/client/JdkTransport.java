@@ -12,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.RetryBudget;
@@ -27,6 +29,66 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
     this(agents, agents.timeout());
   }
 
+  private record Origin(String address) implements Response.Source {}
+
+  JdkTransport requiring(String feature) {
+    return new JdkTransport(agents.requiring(feature), timeout);
+  }
+
+  JdkTransport vital() {
+    return new JdkTransport(agents.vital(), timeout);
+  }
+
+  JdkTransport heartbeats() {
+    return new JdkTransport(agents.vital(Connections.Lane.HEARTBEAT), timeout);
+  }
+
+  JdkTransport watching() {
+    return new JdkTransport(agents.watching(), timeout);
+  }
+
+  JdkTransport firstAgent() {
+    return new JdkTransport(agents.firstAgent(), timeout);
+  }
+
+  JdkTransport independent() {
+    return new JdkTransport(agents.independent(), timeout);
+  }
+
+  JdkTransport at(String address, Duration limit) {
+    return new JdkTransport(agents.at(address, limit));
+  }
+
+  String address() {
+    return agents.address();
+  }
+
+  boolean hasSeveralAgents() {
+    return agents.hasSeveralAgents();
+  }
+
+  void leaveAgentOf(Response response) {
+    agents.leave(((Origin) response.source()).address());
+  }
+
+  void onOneAgent(Duration limit, Consumer<JdkTransport> requests) {
+    try {
+      agents.onOneAgent(
+          limit,
+          agent -> {
+            try {
+              requests.accept(new JdkTransport(agent));
+            } catch (ClientError e) {
+              throw e.getCause() == null && e.kind() == FailureKind.EXCLUDED
+                  ? new ConsulException(ConsulException.Kind.UNSUPPORTED, e.text(), null)
+                  : ConsulException.of(e);
+            }
+          });
+    } catch (ConsulException e) {
+      throw e.toClientError();
+    }
+  }
+
   @Override
   public Response send(Request request) {
     try {
@@ -34,12 +96,12 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
         return sendPresence(request);
       }
       Agents.Response response = exchange(request);
-      if (response.status() == 200) {
+      if (response.status() / 100 == 2) {
         response.requireOk(); // it may be the login page of a proxy
       }
       return new Response(
           request,
-          Response.Source.NONE,
+          new Origin(response.address()),
           response.status(),
           lines(response.raw().headers()),
           new ByteArrayInputStream(response.raw().body()));
@@ -123,7 +185,7 @@ record JdkTransport(Agents agents, Duration timeout) implements Transport {
 
   @Override
   public ClientError unexpected(Response response, ClientError error) {
-    String call = response.request().method() + " " + response.request().path();
+    String call = response.request().method() + " " + response.request().path().split("\\?", -1)[0];
     return error.causedBy(new ConsulException(call, error));
   }
 

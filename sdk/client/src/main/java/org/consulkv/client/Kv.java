@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 ///
 /// Threading: thread-safe.
 public final class Kv {
-  private final Agents transport;
+  private final JdkTransport transport;
   private final Reads reads;
 
   /// The reason for the writes; empty for none.
@@ -62,7 +62,7 @@ public final class Kv {
   private String noted(String target) {
     return message.isEmpty()
         ? target
-        : target + (target.contains("?") ? "&" : "?") + "message=" + Agents.encode(message);
+        : target + (target.contains("?") ? "&" : "?") + "message=" + Targets.encode(message);
   }
 
   /// Returns the entry of a key, if it exists.
@@ -134,7 +134,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, byte[] value) {
-    transport.put(noted(path(key)), value).requireOk();
+    Targets.put(transport, noted(path(key)), value).requireOk();
   }
 
   /// Writes a key that is deleted after the TTL. Consul does not support this.
@@ -146,8 +146,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid, or the TTL is not positive
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, Duration ttl) {
-    String target = path(key) + "?ttl=" + Agents.format(Agents.requirePositive("ttl", ttl));
-    transport.requiring("expiring keys").put(noted(target), value.getBytes(UTF_8)).requireOk();
+    String target = path(key) + "?ttl=" + Durations.format(Arguments.requirePositive("ttl", ttl));
+    Targets.put(transport.requiring("expiring keys"), noted(target), value.getBytes(UTF_8))
+        .requireOk();
   }
 
   /// Restarts the TTL of a key. Consul does not support this.
@@ -161,7 +162,7 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
     String target = path(key).replaceFirst("/kv/", "/kv-renew/");
-    return transport.requiring("expiring keys").vital().put(target, Agents.NO_BODY).json().isTrue();
+    return Answer.to(transport.requiring("expiring keys").vital().put(target)).json().isTrue();
   }
 
   /// Writes a key unless it has changed.
@@ -175,8 +176,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean compareAndSet(String key, long modifyIndex, String value) {
-    return transport
-        .put(noted(path(key) + "?cas=" + modifyIndex), value.getBytes(UTF_8))
+    return Targets.put(transport, noted(path(key) + "?cas=" + modifyIndex), value.getBytes(UTF_8))
         .json()
         .isTrue();
   }
@@ -195,7 +195,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void delete(String key) {
-    transport.send("DELETE", noted(path(key)), Agents.NO_BODY).requireOk();
+    Answer.to(Targets.request(transport, "DELETE", noted(path(key)))).requireOk();
   }
 
   /// Deletes all keys that start with the prefix.
@@ -207,7 +207,8 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public void deletePrefix(String prefix) {
-    transport.send("DELETE", noted(prefixPath(prefix) + "?recurse"), Agents.NO_BODY).requireOk();
+    Answer.to(Targets.request(transport, "DELETE", noted(prefixPath(prefix) + "?recurse")))
+        .requireOk();
   }
 
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
@@ -219,9 +220,10 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, KvBinding binding) {
-    requireValid(Agents.requireText("the key", key));
+    requireValid(Arguments.requireText("the key", key));
     List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
-    agentsFor(operations).put(noted("/v1/txn"), Json.write(encode(operations))).requireOk();
+    Targets.put(agentsFor(operations), noted("/v1/txn"), Json.write(encode(operations)))
+        .requireOk();
   }
 
   /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
@@ -235,8 +237,8 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
     String target = healthTarget("kv-health", path(key));
-    Agents agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
-    return agents.put(target, Json.write(binding.json())).json().isTrue();
+    JdkTransport agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
+    return Targets.put(agents, target, Json.write(binding.json())).json().isTrue();
   }
 
   /// Reports that a key with a [KvBinding#ttl] check is passing. Consul does not support this.
@@ -261,9 +263,11 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
-    String query = "?status=" + status.text() + "&note=" + Agents.encode(output);
-    Agents.Response response =
-        withHealth().vital().put(healthTarget("kv-heartbeat", path(key)) + query, Agents.NO_BODY);
+    String query = "?status=" + status.text() + "&note=" + Targets.encode(output);
+    Answer response =
+        Answer.to(
+            Targets.request(
+                withHealth().vital(), "PUT", healthTarget("kv-heartbeat", path(key)) + query));
     if (response.status() == 404) {
       return false;
     }
@@ -332,7 +336,7 @@ public final class Kv {
     return new PassingKeys(reads.requiring(KvBinding.FEATURE));
   }
 
-  private Agents withHealth() {
+  private JdkTransport withHealth() {
     return transport.requiring(KvBinding.FEATURE);
   }
 
@@ -504,8 +508,8 @@ public final class Kv {
     return new KvPrefixes(reads, prefixes);
   }
 
-  private Agents agentsFor(List<KvOperation> operations) {
-    Agents agents =
+  private JdkTransport agentsFor(List<KvOperation> operations) {
+    JdkTransport agents =
         operations.stream().anyMatch(KvOperation::dependsOnAgent)
             ? transport.firstAgent()
             : transport;
@@ -520,10 +524,10 @@ public final class Kv {
     return operations.stream().map(KvOperation::json).toList();
   }
 
-  private TxnResult execute(Agents agents, Object request, boolean conditional) {
-    Agents.Response response = agents.put(noted("/v1/txn"), Json.write(request));
+  private TxnResult execute(JdkTransport agents, Object request, boolean conditional) {
+    Answer response = Targets.put(agents, noted("/v1/txn"), Json.write(request));
     boolean rolledBack = response.status() == 409;
-    Json json = rolledBack ? Json.parse(response.raw().body()) : response.json();
+    Json json = rolledBack ? Json.parse(response.body()) : response.json();
     return new TxnResult(
         !rolledBack && (!conditional || json.get("Succeeded").isTrue()),
         json.get("Results").list(result -> new KvEntry(result.get("KV"))),
@@ -533,7 +537,7 @@ public final class Kv {
                     (int) error.get("OpIndex").number(), error.get("What").text())));
   }
 
-  static Optional<KvEntry> entry(Agents.Response response) {
+  static Optional<KvEntry> entry(Answer response) {
     return response.list(KvEntry::new).stream().findFirst();
   }
 
@@ -546,12 +550,12 @@ public final class Kv {
   }
 
   static String path(String key) {
-    return prefixPath(Agents.requireText("the key", key));
+    return prefixPath(Arguments.requireText("the key", key));
   }
 
   static String prefixPath(String prefix) {
     requireValid(prefix);
-    return "/v1/kv/" + Agents.encode(prefix);
+    return "/v1/kv/" + Targets.encode(prefix);
   }
 
   /// Agents and proxies normalize other paths, which would select other keys.

@@ -107,7 +107,7 @@ public final class KvBinding {
   /// @throws IllegalArgumentException if the id is empty
   public KvBinding andCheck(String node, String id) {
     List<Map<String, String>> more = new ArrayList<>(named);
-    more.add(Map.of("Node", node, "CheckID", Agents.requireText("the id", id)));
+    more.add(Map.of("Node", node, "CheckID", Arguments.requireText("the id", id)));
     return new KvBinding(more, own, deleteAfter, probeFrom);
   }
 
@@ -173,6 +173,6 @@ public final class KvBinding {
   }
 
   private static String format(String name, Duration duration) {
-    return Agents.format(Agents.requirePositive(name, duration));
+    return Durations.format(Arguments.requirePositive(name, duration));
   }
 }

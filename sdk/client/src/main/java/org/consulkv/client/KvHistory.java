@@ -79,7 +79,7 @@ public final class KvHistory {
                 Collections::unmodifiableMap));
   }
 
-  private Agents.Response readChanges(String prefix, int limit) {
+  private Answer readChanges(String prefix, int limit) {
     String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
     return reads.get(path + "?recurse&limit=" + limit);
   }
@@ -95,7 +95,7 @@ public final class KvHistory {
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, Duration age) {
     return Kv.entry(
-        reads.get(Kv.path(key) + "?at=" + Agents.format(Agents.requirePositive("age", age))));
+        reads.get(Kv.path(key) + "?at=" + Durations.format(Arguments.requirePositive("age", age))));
   }
 
   /// Returns the entry of a key as it was at an index, if it existed.

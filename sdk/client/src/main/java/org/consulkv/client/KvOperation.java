@@ -106,7 +106,7 @@ public final class KvOperation {
   /// @throws IllegalArgumentException unless the TTL is positive
   public KvOperation withTtl(Duration ttl) {
     requirePut();
-    return with("TTL", Agents.format(Agents.requirePositive("ttl", ttl)));
+    return with("TTL", Durations.format(Arguments.requirePositive("ttl", ttl)));
   }
 
   /// Returns this `put` with checks that replace those of the key. Consul does not support this.

@@ -158,10 +158,13 @@ public final class KvPrefixes {
   /// @param index that of a change that the result includes
   private KvSnapshot current(Duration limit, long index) {
     String target = reads.consistency() == Consistency.CONSISTENT ? "?consistent" : "";
-    Agents.Response response =
-        reads.transport().sendRepeatable("PUT", "/v1/txn" + target, transaction, limit);
+    Answer response =
+        Answer.to(
+            Targets.request(reads.transport().withTimeout(limit), "PUT", "/v1/txn" + target)
+                .body(transaction)
+                .repeatable());
     response.requireOk();
-    return parse(response.raw().body(), index, false);
+    return parse(response.body(), index, false);
   }
 
   /// The response to a transaction has no index of its own.
@@ -177,7 +180,7 @@ public final class KvPrefixes {
     List<KvEntry> entries = new ArrayList<>();
     long index = 0;
     for (String target : targets) {
-      Agents.Response response = reads.with(Consistency.STALE).get(target);
+      Answer response = reads.with(Consistency.STALE).get(target);
       entries.addAll(response.list(KvEntry::new));
       index = Math.max(index, response.index());
     }
@@ -210,7 +213,7 @@ public final class KvPrefixes {
         .forEach(
             key -> missingByFolder.putIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), key));
     for (String key : missingByFolder.values().stream().limit(MAX_PROBES).toList()) {
-      Agents.Response response = reads.transport().get(consistency.apply(Kv.path(key)));
+      Answer response = Targets.get(reads.transport(), consistency.apply(Kv.path(key)));
       if (response.status() == 403) {
         return Optional.of(new Doubt("the token may no longer read the key " + key, true));
       }
@@ -225,8 +228,7 @@ public final class KvPrefixes {
   private record Doubt(String message, boolean isLasting) {}
 
   private boolean hidesKeys(String prefix) {
-    var headers = reads.transport().get(Consistency.STALE.apply(target(prefix))).raw().headers();
-    return headers.allValues("X-Consul-Results-Filtered-By-ACLs").contains("true");
+    return Targets.get(reads.transport(), Consistency.STALE.apply(target(prefix))).isFiltered();
   }
 
   /// Finds what [#hidesKeys] cannot: agents omit that header if the request has no token, and
@@ -234,14 +236,14 @@ public final class KvPrefixes {
   ///
   /// @return true also if the agent cannot say, as without ACLs
   private boolean mayReadAny() {
-    Agents transport = reads.transport();
+    JdkTransport transport = reads.transport();
     byte[] checks =
         Json.write(
             prefixes.stream()
                 .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
                 .toList());
-    Agents.Response response =
-        transport.sendRepeatable("POST", "/v1/internal/acl/authorize", checks, transport.timeout());
+    Answer response =
+        Answer.to(transport.post("/v1/internal/acl/authorize").body(checks).repeatable());
     return response.status() != 200
         || response.list(check -> check.get("Allow").isTrue()).contains(true);
   }

@@ -97,13 +97,13 @@ public final class LoadBalancer implements Watch {
       if (failureLimit < 0) {
         throw new IllegalArgumentException("failureLimit must not be negative");
       }
-      if (Agents.requirePositive("ejectionTime", ejectionTime).compareTo(maxEjectionTime) > 0) {
+      if (Arguments.requirePositive("ejectionTime", ejectionTime).compareTo(maxEjectionTime) > 0) {
         throw new IllegalArgumentException("maxEjectionTime must be at least ejectionTime");
       }
-      Agents.requireNotNegative("slowStart", slowStart);
-      Agents.requireNotNegative("stallTime", stallTime);
-      Agents.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
-      Agents.requireNotNegative("idleTimeout", idleTimeout);
+      Arguments.requireNotNegative("slowStart", slowStart);
+      Arguments.requireNotNegative("stallTime", stallTime);
+      Arguments.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
+      Arguments.requireNotNegative("idleTimeout", idleTimeout);
       if (maxEjectionPercent < 1 || maxEjectionPercent > 100) {
         throw new IllegalArgumentException("maxEjectionPercent must be from 1 to 100");
       }

@@ -9,7 +9,7 @@ import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.retry.Retries;
 
 /// Ends a contender in a job, which continues during an outage.
-record LockRelease(Agents agents, Background background, Contender contender, Duration ttl) {
+record LockRelease(JdkTransport agents, Background background, Contender contender, Duration ttl) {
   /// A session outlives its TTL while there is no leader, because a new leader restarts it.
   private static final Duration BEYOND_TTL = Duration.ofMinutes(10);
 
@@ -37,7 +37,7 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
 
   private void keepEnding(Runnable onFailure) {
     long startNanos = System.nanoTime();
-    Transport vital = new JdkTransport(agents.vital());
+    Transport vital = agents.vital();
     Retries.Backoff backoff = Locks.backoff(vital);
     while (true) {
       try {
@@ -45,14 +45,14 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
         return;
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
-        if (!e.isTransient() || Agents.rest(ttl.plus(BEYOND_TTL), startNanos).isNegative()) {
+        if (!e.isTransient() || Durations.rest(ttl.plus(BEYOND_TTL), startNanos).isNegative()) {
           throw e.explained("cannot release the lock " + contender.key());
         }
         if (backoff.record(e)) {
           background.report(e.explained("still releasing the lock " + contender.key()));
         }
         onFailure.run();
-        agents.pause(backoff.next(error));
+        Locks.pause(agents, backoff.next(error));
       }
     }
   }

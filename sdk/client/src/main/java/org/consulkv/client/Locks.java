@@ -35,7 +35,7 @@ public final class Locks {
   static final Duration RETRIES = Duration.ofSeconds(1);
 
   private final Reads reads;
-  private final Agents transport;
+  private final JdkTransport transport;
   private final Background background;
   private final Settings settings;
 
@@ -79,7 +79,8 @@ public final class Locks {
   public Locks withTtl(Duration ttl) {
     return new Locks(
         reads,
-        new Settings(Agents.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
+        new Settings(
+            Arguments.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
   }
 
   /// Returns a copy whose locks cannot be acquired for this time after they were lost, from 0 to 60
@@ -111,7 +112,7 @@ public final class Locks {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<String> holder(String key) {
-    return leader(Kv.entry(transport.get(Kv.path(key)))).map(Leader::value);
+    return leader(Kv.entry(Targets.get(transport, Kv.path(key)))).map(Leader::value);
   }
 
   /// Reports the holder of a lock before it returns, and then each new one from another thread;
@@ -176,8 +177,8 @@ public final class Locks {
         wait);
   }
 
-  private static LockRequests requests(Agents agents) {
-    return new LockRequests(new JdkTransport(agents), LockRequests::sendOnce);
+  private static LockRequests requests(JdkTransport agents) {
+    return new LockRequests(agents, LockRequests::sendOnce);
   }
 
   /// A failed node ends its sessions before their TTL, and the holder may not notice that. That is
@@ -282,29 +283,38 @@ public final class Locks {
   private Contender.Attempt contend(Contender contender, String key, Duration wait)
       throws InterruptedException {
     long startNanos = System.nanoTime();
-    Transport calls = new JdkTransport(transport);
-    Retries.Backoff backoff = backoff(calls);
+    Retries.Backoff backoff = backoff(transport);
     Supplier<Contender.Attempt> attempts =
         () -> {
           Duration retries = backoff.isFailing() ? Duration.ZERO : RETRIES;
-          Contender.Attempt attempt = Retries.during(calls, retries, contender::renewAndAttempt);
+          Contender.Attempt attempt =
+              Retries.during(transport, retries, contender::renewAndAttempt);
           backoff.reset();
           return attempt;
         };
     while (true) {
       try {
-        return contender.acquire(Agents.rest(wait, startNanos), attempts);
+        return contender.acquire(Durations.rest(wait, startNanos), attempts);
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
-        Duration rest = Agents.rest(wait, startNanos);
+        Duration rest = Durations.rest(wait, startNanos);
         if (!e.isTransient() || rest.isNegative()) {
           throw e;
         }
         if (backoff.record(e)) {
           background.report(e.explained("still waiting for the lock " + key));
         }
-        transport.pause(Collections.min(List.of(backoff.next(error), rest)));
+        pause(transport, Collections.min(List.of(backoff.next(error), rest)));
       }
+    }
+  }
+
+  /// Throws if the client is closed or the thread is interrupted.
+  static void pause(Transport transport, Duration time) {
+    try {
+      transport.clock().pause(time);
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the pause before a retry", e);
     }
   }
 
@@ -362,7 +372,7 @@ public final class Locks {
     /// @throws IllegalStateException if the holders use another number of permits, the prefix has a
     ///   lock that is not a semaphore, or the client is closed
     public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
-      Kv.prefixPath(Agents.requireText("the prefix", prefix)); // refuses an invalid one
+      Kv.prefixPath(Arguments.requireText("the prefix", prefix)); // refuses an invalid one
       Contender contender =
           new Permit(
               requests(transport), requests(transport.vital()), lockSettings(), prefix, permits);

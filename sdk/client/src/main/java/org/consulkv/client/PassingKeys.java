@@ -138,7 +138,7 @@ public final class PassingKeys {
                 .flatMap(entry -> instance(prefix, entry).stream())
                 .map(it -> new ListedInstance(it, "", true))
                 .toList();
-    String target = tree(Agents.requireText("the prefix", prefix));
+    String target = tree(Arguments.requireText("the prefix", prefix));
     var source =
         new Watches.Source(reads, prefix, target, parse, departed -> mayServe(prefix, departed));
     return new LoadBalancer(source, List.of(), options);

@@ -38,7 +38,7 @@ final class QueryWatch<T> implements Watch {
   private static final Duration STALE_INTERVAL = Duration.ofSeconds(1);
 
   private final Reads reads;
-  private final Agents transport;
+  private final JdkTransport transport;
   private final String target;
   private final Function<Json, T> parse;
 
@@ -53,7 +53,7 @@ final class QueryWatch<T> implements Watch {
 
   private final QueryCursor cursor = new QueryCursor();
 
-  /// @param hiddenNote the end of a message about missing data; see [Agents.Response#hiddenNote]
+  /// @param hiddenNote the end of a message about missing data; see [Answer#hiddenNote]
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   record Result(long index, byte[] body, String hiddenNote) {}
 
@@ -67,14 +67,14 @@ final class QueryWatch<T> implements Watch {
     this.transport = reads.transport().watching();
     this.target = target;
     this.parse = parse;
-    cursor.useToken(transport.credentials().token());
+    cursor.useToken(transport.token());
     Optional.ofNullable(this.reads.state())
         .filter(_ -> mayBeStale())
         .flatMap(directory -> directory.load(target))
         .ifPresent(this::accept);
     savedValue = state == null ? null : value();
     try {
-      stale = !(isReplicated ? readFirst() : acceptCurrent(reads.transport().get(target)));
+      stale = !(isReplicated ? readFirst() : acceptCurrent(Targets.get(reads.transport(), target)));
       if (stale) {
         reads.reportStale(target);
       }
@@ -158,8 +158,7 @@ final class QueryWatch<T> implements Watch {
     String ordinary = reads.consistency().apply(target);
     return reads.first(
         target,
-        limit ->
-            acceptCurrent(reads.transport().sendRepeatable("GET", ordinary, Agents.NO_BODY, limit)),
+        limit -> acceptCurrent(Targets.get(reads.transport().withTimeout(limit), ordinary)),
         response -> {
           acceptUnlessOlder(response);
           return false;
@@ -182,7 +181,7 @@ final class QueryWatch<T> implements Watch {
     }
     self.pause(
         stale && state().result().index() <= before
-            ? Agents.rest(STALE_INTERVAL, startNanos)
+            ? Durations.rest(STALE_INTERVAL, startNanos)
             : cursor.pause(System.nanoTime()));
   }
 
@@ -197,12 +196,12 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryStale() {
-    Agents.Response response = transport.get(Consistency.STALE.apply(target));
+    Answer response = Targets.get(transport, Consistency.STALE.apply(target));
     acceptUnlessOlder(response);
     if (response.hasLeader()) {
       cursor.reset();
     } else {
-      transport.leaveAgentOf(response);
+      transport.leaveAgentOf(response.response());
     }
     return response.hasLeader();
   }
@@ -210,9 +209,8 @@ final class QueryWatch<T> implements Watch {
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
     String query = reads.consistency().apply(target);
-    BlockingQuery blocking = cursor.next(transport.credentials().token(), WAIT, System.nanoTime());
-    stale =
-        !acceptCurrent(blocking == null ? transport.get(query) : transport.await(query, blocking));
+    BlockingQuery blocking = cursor.next(transport.token(), WAIT, System.nanoTime());
+    stale = !acceptCurrent(Answer.to(Targets.request(transport, "GET", query).blocking(blocking)));
     if (stale) {
       reads.reportStale(target);
     }
@@ -223,18 +221,18 @@ final class QueryWatch<T> implements Watch {
   /// or by the agent's `discovery_max_stale`.
   ///
   /// @return false if it says that there is no leader
-  private boolean acceptCurrent(Agents.Response response) {
+  private boolean acceptCurrent(Answer response) {
     if (!isReplicated || !response.isFromStaleRead()) {
       accept(response);
       return true;
     }
     if (!acceptUnlessOlder(response) && response.hasLeader()) {
-      accept(transport.get(Consistency.CONSISTENT.apply(target)));
+      accept(Targets.get(transport, Consistency.CONSISTENT.apply(target)));
     }
     return response.hasLeader();
   }
 
-  private boolean acceptUnlessOlder(Agents.Response response) {
+  private boolean acceptUnlessOlder(Answer response) {
     response.listBody(); // throws for an error, which has no index
     Result last = state == null ? null : state().result();
     if (last != null && response.index() < last.index()) {
@@ -245,7 +243,7 @@ final class QueryWatch<T> implements Watch {
     return true;
   }
 
-  private void accept(Agents.Response response) {
+  private void accept(Answer response) {
     accept(new Result(response.index(), response.listBody(), response.hiddenNote()));
     reads.warnIfHidden(response);
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state keeps the results of watches; null for none
 /// @param wasLeaderless whether the last watch of this client started without a leader
 record Reads(
-    Agents transport,
+    JdkTransport transport,
     Background background,
     Consistency consistency,
     @Nullable StateDirectory state,
@@ -38,14 +38,14 @@ record Reads(
     return new Reads(transport, background, consistency, null, wasLeaderless, watches);
   }
 
-  Agents.Response get(String target) {
-    return warnIfHidden(transport.get(consistency.apply(target)));
+  Answer get(String target) {
+    return warnIfHidden(Targets.get(transport, consistency.apply(target)));
   }
 
   /// A read that callers wait for, and that is worth less than a long delay.
-  Agents.Response getSoon(String target) {
+  Answer getSoon(String target) {
     Duration limit = Collections.min(List.of(START_LIMIT, transport.timeout()));
-    return transport.sendRepeatable("GET", consistency.apply(target), new byte[0], limit);
+    return Targets.get(transport.withTimeout(limit), consistency.apply(target));
   }
 
   <T> Watch watch(String target, Function<Json, T> parse, Consumer<? super T> listener) {
@@ -53,10 +53,10 @@ record Reads(
   }
 
   /// Reports an empty list that may only look empty to this token.
-  Agents.Response warnIfHidden(Agents.Response response) {
+  Answer warnIfHidden(Answer response) {
     String note = response.hiddenNote();
     if (!note.isEmpty() && response.isEmptyList()) {
-      String call = Agents.describe(response.raw().request());
+      String call = "GET " + response.response().request().path();
       background.reportOnce(new ConsulException(Kind.DENIED, call + " found nothing" + note, null));
     }
     return response;
@@ -67,7 +67,7 @@ record Reads(
   ///
   /// @param current gets the current state within a time
   /// @param stale converts the response to a stale read of the target
-  <R> R first(String target, Function<Duration, R> current, Function<Agents.Response, R> stale) {
+  <R> R first(String target, Function<Duration, R> current, Function<Answer, R> stale) {
     if (consistency != Consistency.DEFAULT) {
       return current.apply(transport.timeout());
     }
@@ -78,7 +78,7 @@ record Reads(
         e.requireTransient();
       }
     }
-    Agents.Response response = with(Consistency.STALE).get(target);
+    Answer response = with(Consistency.STALE).get(target);
     boolean isLeaderless = !response.hasRecentLeader();
     wasLeaderless.set(isLeaderless);
     try {

@@ -70,8 +70,8 @@ public interface Registration extends Subscription {
       if (!url.toString().matches("(?i)https?://[^/].*")) {
         throw new IllegalArgumentException("url must start with http:// or https://, not " + url);
       }
-      Agents.requirePositive("interval", interval);
-      Agents.requirePositive("timeout", timeout);
+      Arguments.requirePositive("interval", interval);
+      Arguments.requirePositive("timeout", timeout);
     }
 
     /// Returns a check of this URL with an interval and a timeout of 5 seconds.
@@ -102,8 +102,8 @@ public interface Registration extends Subscription {
     ///
     /// @throws IllegalArgumentException if the TTL is not positive, or the drain time is negative
     public Options {
-      Agents.requirePositive("ttl", ttl);
-      Agents.requireNotNegative("drain", drain);
+      Arguments.requirePositive("ttl", ttl);
+      Arguments.requireNotNegative("drain", drain);
       Objects.requireNonNull(health, "health");
     }
 

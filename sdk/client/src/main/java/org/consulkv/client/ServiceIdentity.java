@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentity implements AutoCloseable {
-  private final Agents transport;
+  private final JdkTransport transport;
   private final String service;
   private final LeafKeyManager keys;
   private final Subscription rootsWatch;
@@ -37,7 +37,7 @@ public final class ServiceIdentity implements AutoCloseable {
   ServiceIdentity(Reads reads, String service) {
     String leaf =
         "/v1/agent/connect/ca/leaf/"
-            + PercentEncoding.segment(Agents.requireText("the service", service));
+            + PercentEncoding.segment(Arguments.requireText("the service", service));
     this.transport = reads.transport();
     this.service = service;
     keys = new LeafKeyManager();
@@ -105,20 +105,11 @@ public final class ServiceIdentity implements AutoCloseable {
             .formatHex(certificate.getSerialNumber().toByteArray())
             .replaceFirst("^00:", "");
     try {
+      byte[] question =
+          Json.write(
+              Map.of("Target", service, "ClientCertURI", peer.uri(), "ClientCertSerial", serial));
       Json decision =
-          transport
-              .sendRepeatable(
-                  "POST",
-                  "/v1/agent/connect/authorize",
-                  Json.write(
-                      Map.of(
-                          "Target",
-                          service,
-                          "ClientCertURI",
-                          peer.uri(),
-                          "ClientCertSerial",
-                          serial)),
-                  transport.timeout())
+          Answer.to(transport.post("/v1/agent/connect/authorize").body(question).repeatable())
               .json();
       if (!decision.get("Authorized").isTrue()) {
         throw new CertificateException(

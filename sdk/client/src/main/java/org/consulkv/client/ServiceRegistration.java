@@ -58,7 +58,7 @@ final class ServiceRegistration implements Registration {
   private static final int REPLACED = 409;
   private static final AtomicLong LAST_REGISTRANT = new AtomicLong();
 
-  private final Agents agents;
+  private final JdkTransport agents;
   private final Background background;
   private final ServiceInstance instance;
   private final Options options;
@@ -96,12 +96,12 @@ final class ServiceRegistration implements Registration {
   private boolean stopped; // guarded by this object's lock
 
   ServiceRegistration(
-      Agents transport,
+      JdkTransport transport,
       Background background,
       ServiceInstance instance,
       Options options,
       boolean requiresAgentless) {
-    this.agents = transport.independent().vital(Connections.Lane.HEARTBEAT);
+    this.agents = transport.independent().heartbeats();
     this.requiresAgentless = requiresAgentless;
     this.background = background;
     this.instance = instance;
@@ -113,7 +113,7 @@ final class ServiceRegistration implements Registration {
             Registrant.micros(agents.clock()), (last, now) -> Math.max(last + 1, now));
     registrant =
         new Registrant(
-            Agents.requireText("the id", instance.id()),
+            Arguments.requireText("the id", instance.id()),
             startMicros,
             requiresAgentless ? RegistrationMode.AGENTLESS : RegistrationMode.DEFAULT);
     task =
@@ -129,7 +129,7 @@ final class ServiceRegistration implements Registration {
       report(healthy);
       skipsHeartbeat = true;
     } catch (ConsulException e) {
-      if (!e.isTransient() || e.toClientError().isRefusedEverywhere()) {
+      if (!e.isTransient() || e.error().isRefusedEverywhere()) {
         deregister(agents.timeout());
         throw e;
       }
@@ -192,7 +192,13 @@ final class ServiceRegistration implements Registration {
     }
     skipsHeartbeat = false;
     self.pause(options.ttl().dividedBy(3).minusNanos(System.nanoTime() - heartbeatNanos));
-    converting(presence::requireStable);
+    try {
+      presence.requireStable();
+    } catch (ClientError e) {
+      throw e.getCause() == null && e.status() == ClientError.NO_RESPONSE
+          ? new ConsulException(ConsulException.Kind.CONNECTION_LOST, e.text(), e)
+          : ConsulException.of(e);
+    }
   }
 
   private void heartbeat() {
@@ -233,7 +239,7 @@ final class ServiceRegistration implements Registration {
     failingSinceNanos = registered ? heartbeatNanos : failingSinceNanos;
     send(healthy);
 
-    Transport holder = new JdkTransport(agents.at(currentAgent, agents.timeout()), ENDLESS);
+    Transport holder = agents.at(currentAgent, agents.timeout()).withTimeout(ENDLESS);
     boolean opened =
         presence.maintain(currentAgent, agentless, registrant.heartbeat(holder, healthy));
     if (sentDefinition && healthy && (!opened || presence.wasRejected())) {
@@ -251,27 +257,25 @@ final class ServiceRegistration implements Registration {
   }
 
   private void send(boolean healthy) {
-    Agents candidates = candidates();
+    JdkTransport candidates = candidates();
     try {
       candidates.onOneAgent(
-          agentless ? agentlessTimeout() : candidates.timeout(),
-          agent -> converting(() -> report(agent, healthy)));
-    } catch (ConsulException e) {
+          agentless ? agentlessTimeout() : candidates.timeout(), agent -> report(agent, healthy));
+    } catch (ClientError e) {
       registered = false;
       presence.forgetLackOfSupport();
-      throw e;
+      throw ConsulException.of(e);
     }
     registered = true;
   }
 
-  private void report(Agents agent, boolean healthy) {
-    Transport through = new JdkTransport(agent);
+  private void report(JdkTransport agent, boolean healthy) {
     boolean mayHaveIt = agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
     sentDefinition =
         !mayHaveIt
-            || !registrant.isKnown(registrant.heartbeat(through, healthy))
+            || !registrant.isKnown(registrant.heartbeat(agent, healthy))
             || hasNewToken()
-            || !publish(through);
+            || !publish(agent);
     if (sentDefinition) {
       define(agent);
     }
@@ -279,7 +283,7 @@ final class ServiceRegistration implements Registration {
   }
 
   /// Returns the agents that may get the next heartbeat.
-  private Agents candidates() {
+  private JdkTransport candidates() {
     if (agentless || requiresAgentless) {
       return agents;
     } else if (instance.host().isEmpty()) {
@@ -313,12 +317,12 @@ final class ServiceRegistration implements Registration {
 
   /// An agent sends only the changes of a local instance with the token of its definition.
   private boolean hasNewToken() {
-    return !agentless && registrant.hasNewToken(new JdkTransport(agents));
+    return !agentless && registrant.hasNewToken(agents);
   }
 
-  private void define(Agents agent) {
-    String notes = notes(new JdkTransport(agent));
-    Request request = Registrant.registration(new JdkTransport(agent));
+  private void define(JdkTransport agent) {
+    String notes = notes(agent);
+    Request request = Registrant.registration(agent);
     if (instance.host().isEmpty()) {
       ConnectionEnds.header(agent.address()).forEach(request::header);
     }
@@ -326,13 +330,13 @@ final class ServiceRegistration implements Registration {
     agentless |= requiresAgentless;
     boolean isNew = !requiresAgentless && holders.add(agent.address());
     try {
-      converting(() -> registrant.define(request, definition(notes)));
-    } catch (ConsulException e) {
-      if (!e.mayHaveApplied()) {
+      registrant.define(request, definition(notes));
+    } catch (ClientError e) {
+      if (RegistrationMode.isUnsupported(e) || !ConsulException.of(e).mayHaveApplied()) {
         agentless = wasAgentless;
         holders.removeIf(address -> isNew && address.equals(agent.address()));
       }
-      throw e;
+      throw asLackOfAgent(e);
     }
     agentless = registrant.mode() == RegistrationMode.AGENTLESS;
     if (isNew && agentless) {
@@ -342,17 +346,11 @@ final class ServiceRegistration implements Registration {
     presence.forgetLackOfSupport();
   }
 
-  private static void converting(Runnable requests) {
-    try {
-      requests.run();
-    } catch (ClientError e) {
-      if (RegistrationMode.isUnsupported(e)) {
-        throw ConsulException.unsupported("agentless registration");
-      }
-      throw e.getCause() == null && e.isTransient()
-          ? new ConsulException(ConsulException.Kind.CONNECTION_LOST, e.text(), e)
-          : ConsulException.of(e);
-    }
+  /// Makes the next agent get the request if this one lacks agentless registration.
+  private static ClientError asLackOfAgent(ClientError error) {
+    return RegistrationMode.isUnsupported(error)
+        ? ConsulException.unsupported("agentless registration").error()
+        : error;
   }
 
   /// Closes the presence last: if the deregistration fails, that still takes the instance out of
@@ -363,8 +361,7 @@ final class ServiceRegistration implements Registration {
       background.cleanUp(() -> define(agents.at(currentAgent, LEAVE_TIMEOUT)));
     }
     if (agentless) {
-      Transport any = new JdkTransport(agents);
-      background.cleanUp(() -> converting(() -> Retries.during(any, limit, this::leaveCluster)));
+      background.cleanUp(() -> Retries.during(agents, limit, this::leaveCluster));
     }
     holders.forEach(address -> leave(address, RegistrationMode.DEFAULT, limit));
     presence.close();
@@ -382,19 +379,17 @@ final class ServiceRegistration implements Registration {
       agents.onOneAgent(agentlessTimeout(), agent -> remove(agent, RegistrationMode.AGENTLESS));
       agentless = false;
       return true;
-    } catch (ConsulException e) {
-      throw e.toClientError();
     } finally {
       presence.close(); // without waiting for the retries
     }
   }
 
-  private void remove(Agents agent, RegistrationMode from) {
+  private void remove(JdkTransport agent, RegistrationMode from) {
     try {
-      converting(() -> registrant.deregister(new JdkTransport(agent), from));
-    } catch (ConsulException e) {
+      registrant.deregister(agent, from);
+    } catch (ClientError e) {
       if (e.status() != REPLACED) {
-        throw e;
+        throw asLackOfAgent(e);
       }
     }
   }
@@ -411,7 +406,7 @@ final class ServiceRegistration implements Registration {
         "Check",
         new JsonObject()
             .put("CheckID", Registrant.checkId(instance.id()))
-            .put("TTL", Agents.format(options.ttl()))
+            .put("TTL", Durations.format(options.ttl()))
             .put("Status", "critical")
             .put("DeregisterCriticalServiceAfter", "10m"));
     HttpCheck http = options.httpCheck();
@@ -442,8 +437,8 @@ final class ServiceRegistration implements Registration {
         "CheckID", "service:" + instance.id() + ":http",
         "Name", "HTTP check of " + instance.name(),
         "HTTP", check.url().toString(),
-        "Interval", Agents.format(check.interval()),
-        "Timeout", Agents.format(check.timeout()),
+        "Interval", Durations.format(check.interval()),
+        "Timeout", Durations.format(check.timeout()),
         "TLSSkipVerify", check.tlsSkipVerify());
   }
 

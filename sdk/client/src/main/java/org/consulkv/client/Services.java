@@ -200,7 +200,7 @@ public final class Services {
       Duration emptyGracePeriod,
       Consumer<? super List<ServiceInstance>> listener,
       String... tags) {
-    Agents.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
+    Arguments.requireNotNegative("emptyGracePeriod", emptyGracePeriod);
     return new CandidateWatch(
         source(service).lease(List.of(tags), Duration.ZERO),
         reads.background(),
@@ -269,17 +269,17 @@ public final class Services {
   private String target(String service, String... tags) {
     return inDatacenter(
         "/v1/health/service/"
-            + PercentEncoding.segment(Agents.requireText("the service", service))
+            + PercentEncoding.segment(Arguments.requireText("the service", service))
             + "?passing"
             + Stream.of(tags)
-                .map(tag -> "&tag=" + Agents.encode(tag))
+                .map(tag -> "&tag=" + Targets.encode(tag))
                 .collect(Collectors.joining()));
   }
 
   private String inDatacenter(String target) {
     return datacenter.isEmpty()
         ? target
-        : Agents.withQuery(target, "dc=" + Agents.encode(datacenter));
+        : Targets.withQuery(target, "dc=" + Targets.encode(datacenter));
   }
 
   static ServiceInstance instance(Json health) {

@@ -198,7 +198,7 @@ final class SharedWatch {
       List<ServiceInstance> candidates = history.candidates(gracePeriod, System.nanoTime());
       if (history.healthy().isEmpty() && !candidates.isEmpty() && !warned) {
         warned = true;
-        String reaction = "; calling the former ones for up to " + Agents.format(gracePeriod);
+        String reaction = "; calling the former ones for up to " + Durations.format(gracePeriod);
         background.report(new ConsulException(Kind.NO_INSTANCE, lack() + reaction, null));
       }
       return candidates;

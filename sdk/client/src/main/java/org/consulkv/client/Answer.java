@@ -1,0 +1,133 @@
+package org.consulkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.function.Function;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
+import org.jspecify.annotations.Nullable;
+
+/// A response with a status below 500, whose body may be read repeatedly. The methods that read it
+/// throw a [ConsulException] if it is an error.
+///
+/// Threading: confined to one thread.
+final class Answer {
+  private static final long RECENT_CONTACT_MILLIS = 1000;
+
+  private final Response response;
+  private byte @Nullable [] body;
+
+  private Answer(Response response) {
+    this.response = response;
+  }
+
+  /// Sends a request.
+  static Answer to(Request request) {
+    try {
+      return new Answer(request.send());
+    } catch (ClientError e) {
+      throw ConsulException.of(e);
+    }
+  }
+
+  Response response() {
+    return response;
+  }
+
+  int status() {
+    return response.status();
+  }
+
+  long index() {
+    try {
+      return response.index();
+    } catch (ClientError e) {
+      throw ConsulException.of(e);
+    }
+  }
+
+  void requireOk() {
+    if (status() / 100 != 2) {
+      throw ConsulException.of(response.unexpected());
+    }
+  }
+
+  /// Also that of an error.
+  byte[] body() {
+    if (body == null) {
+      body = response.bytes();
+    }
+    return body;
+  }
+
+  String text() {
+    requireOk();
+    return new String(body(), UTF_8);
+  }
+
+  Json json() {
+    requireOk();
+    return Json.parse(body());
+  }
+
+  <T> List<T> list(Function<Json, T> convert) {
+    return Json.parse(listBody()).list(convert);
+  }
+
+  /// Status 404 is an empty list only with an index: otherwise it comes from a proxy or a wrong
+  /// address.
+  byte[] listBody() {
+    if (status() == 404 && !response.header("X-Consul-Index").isEmpty()) {
+      return new byte[] {'[', ']'};
+    }
+    requireOk();
+    return body();
+  }
+
+  boolean isEmptyList() {
+    byte[] list = listBody();
+    return list.length < 8 && new String(list, UTF_8).strip().equals("[]");
+  }
+
+  /// The answers of the streaming backend to blocking queries never claim to know a leader.
+  boolean hasLeader() {
+    return !response.header("X-Consul-KnownLeader").equals("false")
+        || response.header("X-Consul-Query-Backend").equals("streaming");
+  }
+
+  /// A server still names its leader for some time after that has failed.
+  boolean hasRecentLeader() {
+    String millis = response.header("X-Consul-LastContact");
+    return hasLeader() && (millis.isEmpty() || Long.parseLong(millis) < RECENT_CONTACT_MILLIS);
+  }
+
+  boolean isFromStaleRead() {
+    return hasFlag("stale") || response.header("X-Consul-Effective-Consistency").equals("stale");
+  }
+
+  boolean isFiltered() {
+    return response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+  }
+
+  /// Returns the end of a message about missing data, if access control may be the reason;
+  /// otherwise nothing. Agents report filtering only to callers with a token. They deny a single
+  /// key openly.
+  String hiddenNote() {
+    if (isFiltered()) {
+      return "; ACLs hid data that the token may not read";
+    }
+    Request request = response.request();
+    return (hasFlag("recurse") || hasFlag("keys") || request.path().startsWith("/v1/health/"))
+            && response.header("X-Consul-Default-ACL-Policy").equals("deny")
+            && request.transport().token().isEmpty()
+        ? "; ACLs may hide data, because the client has no token: set CONSUL_HTTP_TOKEN or"
+            + " CONSUL_HTTP_TOKEN_FILE"
+        : "";
+  }
+
+  private boolean hasFlag(String name) {
+    return response.request().params().contains(name);
+  }
+}
