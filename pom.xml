@@ -28,6 +28,7 @@
 
   <!-- In the order of their dependencies; docs/internals/architecture.md has the picture. -->
   <modules>
+    <module>core/net</module>
     <module>core/base</module>
     <module>core/ports</module>
     <module>tests/testkit</module>

@@ -23,6 +23,7 @@ module org.consulkv.embedded {
   requires org.consulkv.interop;
   requires org.consulkv.login;
   requires org.consulkv.mesh;
+  requires org.consulkv.net;
   requires org.consulkv.ports;
   requires org.consulkv.rpc;
   requires org.consulkv.runtime;

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>consul-kv-base</artifactId>
   <name>consul-kv-base</name>
-  <description>What every module may use, the command line included: Go durations, addresses, durable files, keys and certificates, tar archives, text files</description>
+  <description>What every module may use, the command line included: Go durations, durable files, keys and certificates, tar archives, text files</description>
 
   <!-- testkit depends on this module, so its TimeoutWatchdog is missing here. These settings show the threads, and end a hung JVM. -->
   <properties>
@@ -18,6 +18,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-net</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Only for its reader of Unicode text, which loads no other class of the library. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>

@@ -4,5 +4,6 @@ module org.consulkv.client {
 
   requires transitive java.net.http;
   requires static transitive org.jspecify;
+  requires org.consulkv.net;
   requires org.consulkv.protocol;
 }

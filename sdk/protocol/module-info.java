@@ -14,4 +14,5 @@ module org.consulkv.protocol {
       org.consulkv.client;
 
   requires static org.jspecify;
+  requires org.consulkv.net;
 }

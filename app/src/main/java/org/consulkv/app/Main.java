@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.base.net.NameCache;
 import org.consulkv.base.process.OrphanReaper;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.RawText;
@@ -19,6 +18,7 @@ import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.environment.Version;
 import org.consulkv.environment.process.Signals;
+import org.consulkv.net.NameCache;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.Signal;
 

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.consulkv.base.release.Release;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.cluster.AddressConfig;
 import org.consulkv.config.cluster.PortConfig;
 import org.consulkv.environment.Version;
 import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.net.AddressFormat;
 
 /// The text that an agent prints before its log.
 final class StartupBanner {

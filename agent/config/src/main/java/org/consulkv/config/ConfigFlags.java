@@ -9,12 +9,12 @@ import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.Kind;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.Settings;
 import org.consulkv.config.source.Settings.Setting;
+import org.consulkv.net.Ascii;
 
 /// Converts the flags of `consul agent` to sources and settings of the configuration.
 public final class ConfigFlags {

@@ -11,7 +11,7 @@ import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.base.config.KeySpec.State;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.testkit.docs.GeneratedPage;
 import org.junit.jupiter.api.Test;
 

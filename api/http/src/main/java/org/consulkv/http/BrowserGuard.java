@@ -12,10 +12,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.config.api.HttpConfig;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.Headers;
+import org.consulkv.net.Ascii;
 
 /// Refuses the requests that a foreign web page makes a browser send: those from another origin,
 /// and those to a name that the page's owner has pointed at this agent (DNS rebinding). It relies

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
+import org.consulkv.net.Ascii;
 
 /// Finds the commands that unknown words most likely mean, in any group.
 ///

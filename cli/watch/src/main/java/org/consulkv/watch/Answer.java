@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.base.http.RequestedPause;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.SecretUrls;
+import org.consulkv.net.RequestedPause;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
+import org.consulkv.net.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /// Sends lines of text to a collector of metrics, ten times a second and several in each packet.

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.net.SourceAddress;
-import org.consulkv.base.tls.CertificateRefusal;
+import org.consulkv.net.CertificateRefusal;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcClient.PeerCheck;

@@ -15,7 +15,7 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.net.SourceAddress;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;

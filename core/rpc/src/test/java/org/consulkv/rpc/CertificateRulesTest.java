@@ -19,7 +19,7 @@ import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.base.tls.CertificateVerifier;
-import org.consulkv.base.tls.HostNames;
+import org.consulkv.net.HostNames;
 import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package org.consulkv.state;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// An order in which a table keeps its rows, and a way to find them. The first index of a table is

@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.consulkv.base.file.TextFiles;
 import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
 import org.consulkv.config.cluster.AutoJoinEntry;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.Clock;
 
 /// Calls the APIs of AWS, with the region, endpoints and credentials that its SDKs would find.

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Signs requests without a query with Signature Version 4.
 ///

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.base.tls.CertificateVerifier;
-import org.consulkv.base.tls.HostNames;
+import org.consulkv.net.HostNames;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies a server for another name than the host of its URL (`tls-server-name` in a kubeconfig

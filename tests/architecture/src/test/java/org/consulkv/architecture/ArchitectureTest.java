@@ -262,7 +262,13 @@ class ArchitectureTest {
         .resideInAPackage("org.consulkv.protocol..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("org.consulkv.protocol..", "java..", "org.jspecify.annotations")
+        .resideInAnyPackage(
+            "org.consulkv.protocol..",
+            "org.consulkv.net",
+            "java..",
+            "javax.net.ssl",
+            "jdk.net",
+            "org.jspecify.annotations")
         .check(CLASSES);
   }
 

@@ -22,14 +22,14 @@ class ModuleDependenciesTest {
   private static final Pattern CHECKED_CLASSES = Pattern.compile("<include>([^*<]+)/\\*");
 
   /// What the modules of each top folder may use, besides each other. The columns that serve and
-  /// that call meet only at the top and in `core/base`.
+  /// that call meet only at the top and in `core/base` and `core/net`.
   private static final Map<String, List<String>> BELOW =
       Map.of(
           "core", List.of(),
           "agent", List.of("core"),
           "api", List.of("agent", "core"),
-          "sdk", List.of(),
-          "cli", List.of("sdk/protocol", "core/base"),
+          "sdk", List.of("core/net"),
+          "cli", List.of("sdk/protocol", "core/base", "core/net"),
           "extensions", List.of("api", "agent", "core", "cli", "sdk/protocol"),
           "app", List.of("extensions", "api", "agent", "core", "cli", "sdk"));
 
@@ -61,7 +61,8 @@ class ModuleDependenciesTest {
   @Test
   void testkitUsesOnlyTheLowestModules() {
     assertThat(modulesBelow(Repository.module("testkit")))
-        .containsExactly(Repository.module("base"), Repository.module("ports"));
+        .containsExactly(
+            Repository.module("base"), Repository.module("net"), Repository.module("ports"));
   }
 
   @Test

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.checks.result.BodySample;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.limits.regex.Regex;
+import org.consulkv.net.Ascii;
 
 /// The conditions under which the response to an HTTP check passes.
 ///

@@ -3,10 +3,10 @@ package org.consulkv.checks.definition;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.base.text.Splitter;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HostPort;
 
 /// The URL of an HTTP check, parsed as leniently as by Go's clients: characters that are invalid in
 /// a path are escaped, and the query is sent unchanged.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// The fields of a definition that say what a check probes, and how. Missing fields are empty.
 ///

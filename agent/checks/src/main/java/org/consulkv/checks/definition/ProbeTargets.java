@@ -2,7 +2,7 @@ package org.consulkv.checks.definition;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.consulkv.base.text.HostPort;
+import org.consulkv.net.HostPort;
 
 /// Recognizes targets with which a key's check can never pass, with the parsers of the probes.
 ///

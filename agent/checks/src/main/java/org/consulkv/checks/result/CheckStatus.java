@@ -1,7 +1,7 @@
 package org.consulkv.checks.result;
 
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// The status of a check, ordered from good to bad.
 public enum CheckStatus {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.environment.AgentException;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.RandomSource;
 
 /// The id of this node: the configured one, else the one in the data directory, else one derived

@@ -6,8 +6,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Locale;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.environment.AgentException;
+import org.consulkv.net.Ascii;
 
 /// The port for calls from other agents.
 public final class ServerPort {

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.net.Destinations;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.net.Destinations;
+import org.consulkv.net.HostPort;
 
 /// An address to join: `host`, `host:port` or `[v6]:port`, where the host is an address or a name.
 ///

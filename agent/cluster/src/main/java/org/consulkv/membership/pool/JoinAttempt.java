@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.ErrorList;
 import org.consulkv.environment.AgentException;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.wire.KeyMismatchException;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.AsyncErrors;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.consulkv.base.pem.PemStores;
-import org.consulkv.base.tls.HostNames;
+import org.consulkv.net.HostNames;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.rpc.RpcTls;

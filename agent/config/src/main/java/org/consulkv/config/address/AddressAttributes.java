@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.AddressFormat;
+import org.consulkv.net.Ascii;
 
 /// The attributes (`attr`) and arithmetic (`math`) of an address in a template.
 final class AddressAttributes {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
+import org.consulkv.net.Ascii;
 
 /// The filters of an address template: `include` and `exclude`.
 final class AddressFilter {

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Evaluates templates in the syntax of go-sockaddr: `{{ GetPrivateIP }}`, `{{ GetInterfaceIP
 /// "eth0" }}`, or `{{ GetAllInterfaces | include "network" "10.0.0.0/8" | attr "address" }}`.

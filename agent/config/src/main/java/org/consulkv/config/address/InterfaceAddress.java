@@ -5,7 +5,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Set;
 import org.consulkv.base.collection.HashTables;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 
 /// An address of a network interface.
 ///

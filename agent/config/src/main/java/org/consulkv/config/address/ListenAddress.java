@@ -1,7 +1,7 @@
 package org.consulkv.config.address;
 
 import java.nio.file.Path;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 
 /// An address to listen on.
 public sealed interface ListenAddress {

@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.collection.HashTables;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValidation;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Host;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HostPort;
 
 /// `dns_config` and the top-level keys that belong to it.
 ///

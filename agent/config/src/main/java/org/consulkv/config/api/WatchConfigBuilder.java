@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.SecretUrls;
@@ -16,6 +15,7 @@ import org.consulkv.config.api.WatchConfig.Handler;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Settings;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the list of `watches`.

@@ -9,12 +9,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.net.SourceAddress;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Host;
+import org.consulkv.net.AddressFormat;
 
 /// The addresses that the agent binds, advertises and serves clients on.
 ///

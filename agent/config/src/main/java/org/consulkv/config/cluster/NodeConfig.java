@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consulkv.base.collection.HashTables;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.config.source.Host;
+import org.consulkv.net.Ascii;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.Locality;
 

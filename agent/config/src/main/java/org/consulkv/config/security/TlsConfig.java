@@ -2,9 +2,9 @@ package org.consulkv.config.security;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
+import org.consulkv.net.Ascii;
 
 /// TLS settings of one listener. An empty string means "not set".
 ///

@@ -16,11 +16,11 @@ import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.Kind;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.source.Settings.Setting;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.json.FieldSource;
 import org.jspecify.annotations.Nullable;
 

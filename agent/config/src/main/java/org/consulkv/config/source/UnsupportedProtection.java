@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.consulkv.base.config.KeySpec.State;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.config.source.Settings.Setting;
+import org.consulkv.net.Ascii;
 
 /// Refuses settings that protect something and have no effect yet. An agent that ignored them would
 /// be open where its operator believes it is closed.

@@ -2,9 +2,9 @@ package org.consulkv.config.telemetry;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
+import org.consulkv.net.Ascii;
 
 /// Logging: the keys `log_…` and those of syslog.
 ///

@@ -1,7 +1,7 @@
 package org.consulkv.config.telemetry;
 
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// The severity of log messages, lowest first.
 public enum LogLevel {

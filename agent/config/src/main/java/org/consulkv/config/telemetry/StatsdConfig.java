@@ -1,9 +1,9 @@
 package org.consulkv.config.telemetry;
 
 import java.util.List;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
+import org.consulkv.net.HostPort;
 
 /// The collectors to which metrics are sent. An empty address disables its collector.
 ///

@@ -1,7 +1,7 @@
 package org.consulkv.registry.agentless;
 
 import java.util.List;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.operation.RemoteOperation;
 import org.consulkv.routing.operation.RemoteOperation.Trait;

@@ -3,8 +3,8 @@ package org.consulkv.registry.local;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.net.Ascii;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 

@@ -2,12 +2,12 @@ package org.consulkv.runtime.secure;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.cluster.GossipConfig;
 import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.config.source.ConfigException;
+import org.consulkv.net.AddressFormat;
 
 /// The configuration that `-secure` stands for, in HCL.
 final class SecureSettings {

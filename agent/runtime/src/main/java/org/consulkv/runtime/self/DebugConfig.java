@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
@@ -14,6 +13,7 @@ import org.consulkv.config.api.DnsConfig;
 import org.consulkv.config.cluster.AddressConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.environment.Version;
+import org.consulkv.net.AddressFormat;
 
 /// The configuration in effect, as `DebugConfig` of `/v1/agent/self` shows it, without secrets.
 /// Keys that appear as they are set declare `debug:` in `keys.txt`; this class adds derived values.

@@ -6,9 +6,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.config.telemetry.LogLevel;
+import org.consulkv.net.Ascii;
 
 /// One line of the log, in Consul's text and JSON layouts.
 ///

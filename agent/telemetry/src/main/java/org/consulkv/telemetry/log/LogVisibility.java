@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.permission.ReadScope;
 import org.consulkv.server.engine.permission.Resource;

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.consulkv.base.net.Destinations;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.config.address.IpAddresses;
+import org.consulkv.net.Destinations;
+import org.consulkv.net.HostPort;
 
 /// Finds the addresses of recursors. A name is resolved when it is first needed, and again after
 /// the recursor did not answer. The system's resolver may itself ask this agent, so a name keeps

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the information about the machine that `/v1/agent/host` returns.

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.zip.GZIPOutputStream;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Compression of complete responses.

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.ports.AsyncErrors;
 
 /// Shares an event loop fairly between connections that send heads of more than

@@ -6,8 +6,8 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Iterator;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the handler of a request from its head, and decides how its body is read.

@@ -2,7 +2,7 @@ package org.consulkv.http.request;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Percent-encoding of URLs. Each character of a string stands for one byte (ISO 8859-1).
 final class PercentEncoding {

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.text.GoNumberParser;
 
 /// The query parameters of a request, in the order in which they were sent.

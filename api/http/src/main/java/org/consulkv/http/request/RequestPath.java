@@ -3,8 +3,8 @@ package org.consulkv.http.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
+import org.consulkv.net.Ascii;
 
 /// The decoded path of a request. Each character stands for one byte (ISO 8859-1).
 ///

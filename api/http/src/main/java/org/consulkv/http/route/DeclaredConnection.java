@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import org.consulkv.base.text.HostPort;
+import org.consulkv.net.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /// The ends of a connection as its client sees them, from the header `X-Consul-Connection: FROM

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.http.listener.Response.HeaderName;
+import org.consulkv.net.Ascii;
 
 /// Names and lines of the headers in Consul's responses.
 public final class Headers {

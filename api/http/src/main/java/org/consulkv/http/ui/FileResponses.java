@@ -3,8 +3,8 @@ package org.consulkv.http.ui;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.function.UnaryOperator;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.http.listener.Response;
+import org.consulkv.net.Ascii;
 
 /// Responses with a file. Browsers revalidate it at every use, so an upgrade takes effect at once.
 final class FileResponses {

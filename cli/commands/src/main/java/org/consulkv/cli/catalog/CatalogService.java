@@ -2,7 +2,6 @@ package org.consulkv.cli.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -13,6 +12,7 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.http.PercentEncoding;

@@ -1,7 +1,7 @@
 package org.consulkv.cli.client;
 
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.text.HostPort;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HostPort;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 

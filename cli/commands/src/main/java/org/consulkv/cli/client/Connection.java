@@ -19,12 +19,12 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import jdk.net.ExtendedSocketOptions;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.http.ProxyException;
-import org.consulkv.base.http.TunnelHandshake;
-import org.consulkv.base.net.Destinations;
-import org.consulkv.base.text.HostPort;
-import org.consulkv.base.tls.HostNames;
+import org.consulkv.net.Destinations;
+import org.consulkv.net.HostNames;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.ProxyException;
+import org.consulkv.net.TunnelHandshake;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.consulkv.base.net.Destinations;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
+import org.consulkv.net.Destinations;
 
 /// The value of the header `X-Consul-Connection`, from which an agent learns that a load balancer
 /// is in front of it, and the caller's own address.

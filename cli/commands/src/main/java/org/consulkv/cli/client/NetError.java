@@ -6,8 +6,8 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
-import org.consulkv.base.http.ProxyException;
-import org.consulkv.base.tls.CertificateRefusal;
+import org.consulkv.net.CertificateRefusal;
+import org.consulkv.net.ProxyException;
 import org.consulkv.protocol.http.NetworkFault;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 

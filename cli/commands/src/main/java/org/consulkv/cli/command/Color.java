@@ -1,8 +1,8 @@
 package org.consulkv.cli.command;
 
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.net.Ascii;
 
 /// The colours of statuses and changes. They appear only on a terminal, and not with `NO_COLOR`.
 public enum Color {

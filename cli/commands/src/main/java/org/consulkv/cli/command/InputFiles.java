@@ -11,7 +11,6 @@ import java.util.Locale;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.file.InvalidTextException;
 import org.consulkv.base.file.TextFiles;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.RawText;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.http.PercentEncoding;
@@ -86,7 +85,7 @@ public final class InputFiles {
       throw new CommandError("Error! Failed to read file: " + e.getMessage());
     }
     if (!argument.equals("-")) {
-      return Ascii.bytes(argument);
+      return RawText.encode(argument);
     }
     try {
       return terminal.in().readAllBytes();

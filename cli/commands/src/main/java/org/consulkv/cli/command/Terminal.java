@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.ErrorList;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.base.text.RawText;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.Output;
@@ -158,7 +158,7 @@ public final class Terminal implements Output {
 
   /// Prints a line whose remaining control characters are intended.
   void printEscaped(String line) {
-    write(out, Ascii.bytes(line));
+    write(out, RawText.encode(line));
   }
 
   /// Prints a listing. A line break within one of its lines is escaped.
@@ -246,7 +246,7 @@ public final class Terminal implements Output {
   /// not end heartbeats, or keep a lock from being released.
   private void writeMessage(OutputStream stream, String line) {
     try {
-      write(stream, Ascii.bytes(Quoting.escapeControls(withQuotesOnOneLine(line))));
+      write(stream, RawText.encode(Quoting.escapeControls(withQuotesOnOneLine(line))));
     } catch (OutputClosed _) {
       // There is no other place to report it.
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Finds the conditions under which Spring Boot uses the documents of one file.
 ///

@@ -2,7 +2,7 @@ package org.consulkv.cli.event;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.RawText;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
@@ -66,7 +66,7 @@ public final class Event extends ClientCommand {
       request.paramIfGiven(filter.name(), filter.text());
     }
     if (!arguments.isEmpty()) {
-      request.body(Ascii.bytes(arguments.get(0)));
+      request.body(RawText.encode(arguments.get(0)));
     }
     terminal.print("Event ID: " + request.sendOk().object().text("ID"));
     return ExitCode.OK;

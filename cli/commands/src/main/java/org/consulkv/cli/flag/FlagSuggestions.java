@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
+import org.consulkv.net.Ascii;
 
 /// Finds the flags that an unknown one most likely means.
 final class FlagSuggestions {

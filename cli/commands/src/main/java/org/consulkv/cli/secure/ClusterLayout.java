@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
 

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.net.Ascii;
 import org.consulkv.process.ExitCode;
 
 /// `consul secure init`.

@@ -1,11 +1,11 @@
 package org.consulkv.cli.services;
 
-import org.consulkv.base.text.HostPort;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.NodeMeta;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.net.HostPort;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;

@@ -1,6 +1,6 @@
 package org.consulkv.base.config;
 
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// A flag of `consul agent`, from a line `flag:` of `keys.txt`.

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.base.config.KeySpec.State;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// All configuration keys and all flags of `consul agent`, read from `keys.txt`.

@@ -20,10 +20,13 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.consulkv.base.pem.SystemAuthorities;
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.base.thread.ThreadLimit;
 import org.consulkv.base.tls.CertificateVerifier;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.ProxyException;
+import org.consulkv.net.ProxySettings;
 
 /// Sets up the JDK's HTTP client with the proxy of the environment and our rules for certificates.
 public final class HttpClients {

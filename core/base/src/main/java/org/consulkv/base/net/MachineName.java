@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.consulkv.net.NameCache;
 
 /// The host name of this machine or container.
 public final class MachineName {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.net.Ascii;
 
 /// Lists or suggests the allowed words in an error message.
 public final class Choices {

@@ -2,6 +2,7 @@ package org.consulkv.base.text;
 
 import java.util.Comparator;
 import java.util.Optional;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a name: of a service, node, check, prepared query or configuration entry. All

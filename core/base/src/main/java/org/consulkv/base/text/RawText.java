@@ -9,6 +9,7 @@ import java.nio.charset.CharsetDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.consulkv.net.Ascii;
 
 /// Keeps any bytes in a string, for arguments and environment variables, which need not be UTF-8.
 /// As in Python (PEP 383), a byte outside a valid sequence becomes a lone surrogate from U+DC80 to
@@ -29,6 +30,9 @@ public final class RawText {
   }
 
   public static byte[] encode(String text) {
+    if (Ascii.isAscii(text)) {
+      return text.getBytes(UTF_8);
+    }
     var bytes = new ByteArrayOutputStream();
     int start = 0;
     for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {

@@ -27,7 +27,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.consulkv.base.tls.CertificateRefusal.Reason;
+import org.consulkv.net.CertificateRefusal;
+import org.consulkv.net.CertificateRefusal.Reason;
+import org.consulkv.net.HostNames;
 
 /// Verifies the certificates of peers as Go does, with Go's phrases in errors. The JDK builds and
 /// validates the path (RFC 5280), from intermediates in any order.

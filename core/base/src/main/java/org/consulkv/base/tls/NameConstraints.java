@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.consulkv.net.HostNames;
 
 /// Applies the name constraints of an authority (RFC 5280, section 4.2.1.10). The JDK's path
 /// validation omits those of the root, and lets a wildcard cover an excluded name.

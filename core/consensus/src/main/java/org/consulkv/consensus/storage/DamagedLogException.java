@@ -3,7 +3,7 @@ package org.consulkv.consensus.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.ServerCondition;
 
 /// Files that may have had acknowledged entries are damaged or missing. A server of a cluster

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.collection.OrderedKey;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 
 /// The address on which a member listens, the same for UDP and TCP.
 ///

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.check.GraceOutput;
 import org.consulkv.base.check.StartingOutput;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.TestStore;

@@ -5,9 +5,9 @@ import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.file.TemporaryFile;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Replaces our servers by those of Consul, which run outside the pool until they have the state.

@@ -3,7 +3,7 @@ package org.consulkv.interop.snapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.security.acl.AclJson;

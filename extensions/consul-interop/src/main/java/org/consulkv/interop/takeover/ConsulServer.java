@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consulkv.base.net.SourceAddress;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.rpc.RpcTls;
 
 /// A server of HashiCorp Consul that gossip reports as alive, and the result of contacting it.

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.FormEncoding;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.cli.acl.AclCommand;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.net.HostPort;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 

@@ -3,7 +3,7 @@ package org.consulkv.login.server;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Parses the URLs that servers request for auth methods, both when a method is written and when a
 /// login uses it. Errors do not repeat the URL, which may contain a password.

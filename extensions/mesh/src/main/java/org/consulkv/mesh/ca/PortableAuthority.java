@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.pki.KeyPairs;

@@ -1,7 +1,7 @@
 package org.consulkv.mesh.intention;
 
 import java.util.Locale;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.json.JsonMapping;
 
 /// Whether a connection is allowed, and why.

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 import org.consulkv.benchmarks.load.Workload.Setting;
+import org.consulkv.net.Ascii;
 
 /// Callers that never retry increment a counter by check-and-set, through the agent of a
 /// [SmallCluster], while its leader is stopped, killed or frozen. Counts the requests that fail and

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.AddressFormat;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.Abandonable;
 import org.consulkv.ports.rpc.CallerRole;

@@ -3,11 +3,11 @@ package org.consulkv.checks.probe.command;
 import io.netty.channel.ChannelHandler;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.ConnectAttempt;
 import org.consulkv.checks.probe.network.ProbeNetwork;
+import org.consulkv.net.HostPort;
 
 /// The address of the Docker daemon, as in the variable `DOCKER_HOST`.
 ///

@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.SecretUrls;
 import org.consulkv.checks.definition.HttpExpectations;
 import org.consulkv.checks.definition.HttpTarget;
@@ -24,6 +22,8 @@ import org.consulkv.checks.result.BodySample;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.result.OutputBuffer;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HttpProxy;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 

@@ -6,11 +6,11 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.http.UserInfo;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.checks.definition.HttpTarget;
 import org.consulkv.checks.definition.Probe;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.UserInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the request of an HTTP check. The target is sent as defined, even with characters that

@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.checks.result.BodySample;
 import org.consulkv.checks.result.OutputBuffer;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the response to a health check. As in Consul, it has a status only once the status line

@@ -15,11 +15,11 @@ import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.consulkv.base.text.PercentEscapes;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
+import org.consulkv.net.PercentEscapes;
 
 /// Calls gRPC's standard health service (`grpc.health.v1.Health/Check`): `SERVING` is passing.
 ///

@@ -13,8 +13,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.ProbeException;
@@ -22,6 +20,8 @@ import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.GoErrorMessages;
 import org.consulkv.checks.probe.network.ProbeNetwork;
 import org.consulkv.checks.result.CheckResult;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
 import org.jspecify.annotations.Nullable;
 
 /// Opens HTTP/2 connections, with TLS or with prior knowledge.

@@ -20,9 +20,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.checks.probe.Prober;
+import org.consulkv.net.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /// An attempt to connect, which races the addresses of a host (Happy Eyeballs, RFC 8305). The

@@ -6,10 +6,10 @@ import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
-import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.tls.CertificateRefusal;
 import org.consulkv.checks.probe.ProbeException;
+import org.consulkv.net.AddressFormat;
+import org.consulkv.net.Ascii;
+import org.consulkv.net.CertificateRefusal;
 import org.jspecify.annotations.Nullable;
 
 /// Describes network errors in Go's words, which users know from the output of Consul's checks.

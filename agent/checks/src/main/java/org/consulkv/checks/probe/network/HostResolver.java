@@ -14,11 +14,11 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.consulkv.base.net.Destinations;
 import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.net.Destinations;
 
 /// Resolves host names with the system's resolver. IP addresses are returned at once.
 ///

@@ -30,14 +30,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.http.ProxySettings;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.ProbeException;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.BodySample;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.ProxySettings;
 
 /// Network access for probes: one event loop, threads for name lookups, and two that search bodies.
 ///

@@ -9,9 +9,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import java.util.function.Consumer;
-import org.consulkv.base.http.HttpProxy;
-import org.consulkv.base.http.TunnelHandshake;
-import org.consulkv.base.text.HostPort;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.TunnelHandshake;
 
 /// Asks a proxy for a tunnel, and then passes the connection on as if it had just been opened.
 final class ProxyTunnel extends ChannelInitializer<Channel> {

@@ -7,11 +7,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
+import org.consulkv.net.HostPort;
 
 /// Opens a connection and, if configured, completes a TLS handshake. Sends no data.
 public final class TcpProber implements Prober {

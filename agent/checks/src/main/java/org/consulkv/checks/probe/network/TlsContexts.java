@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.consulkv.base.pem.SystemAuthorities;
-import org.consulkv.base.text.HostPort;
-import org.consulkv.base.tls.HostNames;
 import org.consulkv.checks.definition.Probe;
+import org.consulkv.net.HostNames;
+import org.consulkv.net.HostPort;
 
 /// TLS settings of probes, created when they are first used. A probe must see what a new caller
 /// would, so none resumes a session: that would skip the certificates of both sides.

@@ -6,10 +6,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.checks.probe.FirstResult;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.result.CheckResult;
+import org.consulkv.net.HostPort;
 
 /// Sends a datagram. An answer is passing, and so is no answer; a refused datagram is critical.
 public final class UdpProber implements Prober {

@@ -1,7 +1,7 @@
 package org.consulkv.http.cluster.doctor;
 
-import org.consulkv.base.text.Ascii;
 import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.net.Ascii;
 
 /// The kinds of findings, in the order of the report among those of equal rank. The guide has a row
 /// for each.

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.collection.HashTables;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 

@@ -1,7 +1,7 @@
 package org.consulkv.http.keyvalue.kv;
 
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// The rules for key names that `disable_kv_key_validation = false` switches on.
 public final class KeyValidation {

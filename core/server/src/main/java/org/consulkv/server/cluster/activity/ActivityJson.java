@@ -8,7 +8,7 @@ import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.discovery.catalog.StatusHistoryJson;
 import org.consulkv.server.format.filter.Selectors;
 import org.consulkv.server.format.json.JsonMapping;

@@ -3,7 +3,7 @@ package org.consulkv.server.cluster.condition;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.List;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.format.json.JsonMapping;
 

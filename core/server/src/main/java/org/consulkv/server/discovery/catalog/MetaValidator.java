@@ -2,7 +2,7 @@ package org.consulkv.server.discovery.catalog;
 
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Validates the metadata of services and nodes.
 public final class MetaValidator {

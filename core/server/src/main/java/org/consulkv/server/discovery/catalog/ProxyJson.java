@@ -13,9 +13,9 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;

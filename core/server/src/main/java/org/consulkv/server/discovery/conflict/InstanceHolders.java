@@ -1,7 +1,7 @@
 package org.consulkv.server.discovery.conflict;
 
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;

@@ -2,8 +2,8 @@ package org.consulkv.server.discovery.conflict;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Excerpts;
+import org.consulkv.net.AddressFormat;
 import org.consulkv.state.StateView;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.catalog.CatalogQueries;

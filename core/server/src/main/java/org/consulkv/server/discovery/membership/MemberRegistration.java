@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.ServerPart;
 import org.consulkv.state.StateView;

@@ -1,6 +1,6 @@
 package org.consulkv.server.engine.error;
 
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Why a request failed. Each protocol has its own representation; `http.route.ApiErrors` maps
 /// kinds to HTTP statuses, and decides whether the request may have had an effect.

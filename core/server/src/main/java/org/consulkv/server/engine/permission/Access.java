@@ -1,7 +1,7 @@
 package org.consulkv.server.engine.permission;
 
 import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// The level of access that a rule grants, from least to most: each level includes those before it.
 public enum Access {

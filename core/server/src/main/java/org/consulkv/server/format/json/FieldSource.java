@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of one object that a [JsonMapping] reads: from a request body, a configuration file,

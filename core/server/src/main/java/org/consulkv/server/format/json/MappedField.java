@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.format.json.RecordAccess.Component;
 import org.consulkv.server.format.json.RecordAccess.Draft;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.server.discovery.catalog.StatusHistoryJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.StatusHistory.StatusChange;

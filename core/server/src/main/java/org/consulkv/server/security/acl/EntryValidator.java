@@ -4,7 +4,7 @@ import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// Checks policies and roles, as far as they do not depend on other entries. Errors have Consul's
 /// texts.

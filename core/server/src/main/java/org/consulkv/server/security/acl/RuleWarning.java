@@ -1,7 +1,7 @@
 package org.consulkv.server.security.acl;
 
 import java.util.Comparator;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 
 /// A part of a valid policy that has no effect, or not the intended one.
 ///

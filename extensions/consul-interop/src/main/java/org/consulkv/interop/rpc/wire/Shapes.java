@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.release.ConsulRelease;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.net.Ascii;
 import org.consulkv.ports.Invariant;
 
 /// The table `shapes.txt`, whose first lines describe its syntax.

@@ -1,7 +1,4 @@
-package org.consulkv.base.http;
-
-import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.HostPort;
+package org.consulkv.net;
 
 /// A forward proxy for HTTP requests.
 ///
@@ -28,7 +25,7 @@ public record HttpProxy(Protocol protocol, HostPort address, String userInfo) {
   }
 
   /// The value of `Proxy-Authorization`; empty without credentials.
-  String authorization() {
+  public String authorization() {
     return userInfo.isEmpty() ? "" : UserInfo.basicAuthorization(userInfo);
   }
 

@@ -1,9 +1,7 @@
-package org.consulkv.base.text;
-
-import java.nio.charset.StandardCharsets;
+package org.consulkv.net;
 
 /// Changes and ignores the case of protocol words: headers, fields, keywords and UUIDs. Only the
-/// letters A to Z have a case here. For names, use [FoldedName].
+/// letters A to Z have a case here. For names, use `FoldedName`.
 public final class Ascii {
   private static final int CASE_DISTANCE = 'a' - 'A';
 
@@ -62,10 +60,5 @@ public final class Ascii {
       }
     }
     return true;
-  }
-
-  /// As [RawText#encode], but loads that class only for other text than ASCII.
-  public static byte[] bytes(String text) {
-    return isAscii(text) ? text.getBytes(StandardCharsets.UTF_8) : RawText.encode(text);
   }
 }

@@ -1,9 +1,9 @@
-package org.consulkv.base.tls;
+package org.consulkv.net;
 
 import java.security.cert.CertificateException;
 
-/// A peer's certificate that [CertificateVerifier] does not accept. The message has the wording of
-/// Go's `x509` package, which users know from Consul.
+/// A peer's certificate that is not accepted. The message has the wording of Go's `x509` package,
+/// which users know from Consul.
 public final class CertificateRefusal extends CertificateException {
   /// Why the certificate was refused, as far as callers distinguish the causes.
   public enum Reason {
@@ -17,7 +17,7 @@ public final class CertificateRefusal extends CertificateException {
 
   private final Reason reason;
 
-  CertificateRefusal(Reason reason, String problem) {
+  public CertificateRefusal(Reason reason, String problem) {
     super("x509: " + problem);
     this.reason = reason;
   }

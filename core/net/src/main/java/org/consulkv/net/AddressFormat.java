@@ -1,4 +1,4 @@
-package org.consulkv.base.text;
+package org.consulkv.net;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package org.consulkv.base.http;
+package org.consulkv.net;
 
 import java.io.IOException;
 

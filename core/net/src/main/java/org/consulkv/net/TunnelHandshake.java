@@ -1,4 +1,4 @@
-package org.consulkv.base.http;
+package org.consulkv.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,10 +6,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
-import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.HostPort;
-import org.consulkv.base.text.PercentEscapes;
-import org.consulkv.base.tls.HostNames;
 
 /// Asks a proxy for a tunnel, with `CONNECT` (RFC 9110, section 9.3.6) or SOCKS 5 (RFC 1928 and
 /// 1929). The caller owns the connection, and passes single bytes so that it consumes nothing of

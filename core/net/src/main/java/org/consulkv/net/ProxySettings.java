@@ -1,14 +1,11 @@
-package org.consulkv.base.http;
+package org.consulkv.net;
 
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.base.http.HttpProxy.Protocol;
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.text.HostPort;
-import org.consulkv.base.tls.HostNames;
+import org.consulkv.net.HttpProxy.Protocol;
 
 /// Selects the proxy for a request by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, or their
 /// lower-case forms, as Go does. Requests to `localhost` and loopback addresses use no proxy.

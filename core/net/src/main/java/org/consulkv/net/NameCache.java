@@ -1,4 +1,4 @@
-package org.consulkv.base.net;
+package org.consulkv.net;
 
 import java.security.Security;
 
@@ -23,7 +23,8 @@ public final class NameCache {
     isDisablingDue = true;
   }
 
-  static synchronized void prepareLookUp() {
+  /// Call it before a name is looked up.
+  public static synchronized void prepareLookUp() {
     if (isDisablingDue) {
       disable();
     }

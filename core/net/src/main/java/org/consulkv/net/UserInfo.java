@@ -1,8 +1,7 @@
-package org.consulkv.base.http;
+package org.consulkv.net;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.consulkv.base.text.PercentEscapes;
 
 /// The part `user:password` of a URL.
 public final class UserInfo {

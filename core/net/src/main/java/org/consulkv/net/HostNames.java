@@ -1,4 +1,4 @@
-package org.consulkv.base.tls;
+package org.consulkv.net;
 
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.StandardConstants;
-import org.consulkv.base.text.Ascii;
-import org.consulkv.base.tls.CertificateRefusal.Reason;
+import org.consulkv.net.CertificateRefusal.Reason;
 
 /// Host names in TLS, by Go's rules. A name may contain underscores and end with a dot, a wildcard
 /// stands for the whole first label, and the common name of a certificate never counts.
 public final class HostNames {
-  static final int DNS_NAME = 2;
+  public static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
   private HostNames() {}
@@ -32,7 +31,7 @@ public final class HostNames {
   }
 
   /// @throws CertificateException with Go's message, if the certificate is not valid for the host
-  static void verify(X509Certificate certificate, String host) throws CertificateException {
+  public static void verify(X509Certificate certificate, String host) throws CertificateException {
     if (matches(certificate, host)) {
       return;
     }
@@ -92,7 +91,8 @@ public final class HostNames {
   }
 
   /// Whether a certificate has a subject alternative name of a type.
-  static boolean hasName(X509Certificate certificate, int type) throws CertificateParsingException {
+  public static boolean hasName(X509Certificate certificate, int type)
+      throws CertificateParsingException {
     Collection<List<?>> all = certificate.getSubjectAlternativeNames();
     return all != null && all.stream().anyMatch(name -> name.getFirst().equals(type));
   }

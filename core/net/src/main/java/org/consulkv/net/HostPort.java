@@ -1,4 +1,4 @@
-package org.consulkv.base.text;
+package org.consulkv.net;
 
 /// A host with a port, as in `host:port`. The host is a name or an IP address; IPv6 addresses are
 /// in brackets.

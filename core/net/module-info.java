@@ -1,0 +1,6 @@
+/** Internal to consul-kv. */
+module org.consulkv.net {
+  exports org.consulkv.net;
+
+  requires static org.jspecify;
+}
