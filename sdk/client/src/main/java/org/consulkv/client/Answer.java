@@ -19,7 +19,7 @@ final class Answer {
   private final Response response;
   private byte @Nullable [] body;
 
-  private Answer(Response response) {
+  Answer(Response response) {
     this.response = response;
   }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -77,13 +78,14 @@ final class QueryWatch<T> implements Watch {
       stale = !(isReplicated ? readFirst() : acceptCurrent(Targets.get(reads.transport(), target)));
       if (stale) {
         reads.reportStale(target);
+      } else {
+        cursor.answered(state().result().index());
       }
     } catch (ConsulException e) {
       if (state == null || !e.isTransient()) {
         throw e;
       }
       stale = true;
-      cursor.reset();
       reads.background().report(e.explained("using the saved state of " + target));
     }
   }
@@ -179,10 +181,9 @@ final class QueryWatch<T> implements Watch {
     } finally {
       attempted.countDown();
     }
-    self.pause(
-        stale && state().result().index() <= before
-            ? Durations.rest(STALE_INTERVAL, startNanos)
-            : cursor.pause(System.nanoTime()));
+    if (stale && state().result().index() <= before) {
+      self.pause(Durations.rest(STALE_INTERVAL, startNanos));
+    }
   }
 
   private boolean deliverAfter(BooleanSupplier query, Background.Task self, Runnable delivery) {
@@ -208,9 +209,14 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
-    String query = reads.consistency().apply(target);
-    BlockingQuery blocking = cursor.next(transport.token(), WAIT, System.nanoTime());
-    stale = !acceptCurrent(Answer.to(Targets.request(transport, "GET", query).blocking(blocking)));
+    Request query = Targets.request(transport, "GET", reads.consistency().apply(target));
+    try {
+      stale = !acceptCurrent(new Answer(cursor.send(query, WAIT)));
+    } catch (ClientError e) {
+      throw ConsulException.of(e);
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the watch", e);
+    }
     if (stale) {
       reads.reportStale(target);
     }
@@ -228,6 +234,7 @@ final class QueryWatch<T> implements Watch {
     }
     if (!acceptUnlessOlder(response) && response.hasLeader()) {
       accept(Targets.get(transport, Consistency.CONSISTENT.apply(target)));
+      cursor.answered(state().result().index());
     }
     return response.hasLeader();
   }
@@ -250,7 +257,6 @@ final class QueryWatch<T> implements Watch {
 
   private void accept(Result next) {
     state = new State<>(next, parse.apply(Json.parse(next.body())));
-    cursor.answered(next.index());
   }
 
   private boolean mayBeStale() {
