@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>consul-kv-applications</artifactId>
-  <description>The backends and callers of the benchmarks that count failed calls</description>
+  <description>The backends and callers of the benchmarks that count failed calls or time them</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -50,6 +50,51 @@
       <artifactId>consul-kv-spring-boot-starter</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The peers of the workload `applications`. Their scope keeps them from the other programs. -->
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>5.9.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>3.10.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- ZooKeeper's client needs it for TLS. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>0.8.8</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- jetcd names 4.5.32, whose jar could not be resolved. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc</artifactId>
+      <version>4.5.38</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <version>${grpc.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+      <version>${grpc.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -67,6 +112,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/classpath</outputFile>
+              <regenerateFile>true</regenerateFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>peers</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/classpath-peers</outputFile>
               <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>

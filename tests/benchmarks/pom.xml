@@ -119,7 +119,7 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- Only tests/benchmarks/run starts this, for small-cluster-zookeeper. Netty and SLF4J are ours. -->
+          <!-- Only tests/benchmarks/run starts this, for ZooKeeper's servers. Netty and SLF4J are ours. -->
           <execution>
             <id>zookeeper</id>
             <phase>none</phase>

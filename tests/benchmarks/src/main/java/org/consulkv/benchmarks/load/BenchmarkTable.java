@@ -51,6 +51,10 @@ public final class BenchmarkTable {
     int rounds = Integer.parseInt(args[1]);
     Duration measured = Duration.ofSeconds(Integer.parseInt(args[2]));
     List<String> names = List.of(args).subList(3, args.length);
+    if (names.equals(List.of(ApplicationTable.NAME))) {
+      timeApplications(executables, rounds, measured);
+      return;
+    }
 
     boolean comparesBuilds = Boolean.getBoolean("compare");
     Collection<String> defaults = comparesBuilds ? HOT_PATHS : workloads().keySet();
@@ -67,8 +71,7 @@ public final class BenchmarkTable {
     var results = new LinkedHashMap<String, List<Measurement>>();
     var rowNames = new LinkedHashSet<String>();
     try (Certificates certificates = Certificates.create(path(executables.getFirst()))) {
-      Security security =
-          Boolean.getBoolean("plain") ? Security.NONE : Security.deployed(certificates);
+      Security security = security(certificates);
       for (int round = 1; round <= rounds; round++) {
         // The order alternates, so that no executable always starts first.
         List<String> order = round % 2 == 1 ? executables : executables.reversed();
@@ -113,6 +116,19 @@ public final class BenchmarkTable {
                 Objects.requireNonNull(results.get(label(name, executables.getLast())))));
       }
       System.exit(report(comparisons));
+    }
+  }
+
+  private static Security security(Certificates certificates) {
+    return Boolean.getBoolean("plain") ? Security.NONE : Security.deployed(certificates);
+  }
+
+  private static void timeApplications(List<String> executables, int rounds, Duration measured)
+      throws IOException {
+    var bySuffix = new LinkedHashMap<String, Path>();
+    executables.forEach(it -> bySuffix.put(executables.size() == 1 ? "" : label("", it), path(it)));
+    try (Certificates certificates = Certificates.create(path(executables.getFirst()))) {
+      ApplicationTable.run(bySuffix, rounds, measured, security(certificates));
     }
   }
 

@@ -37,7 +37,7 @@ final class Security {
       node_prefix "node-" { policy = "read" }
       """;
 
-  /// Also permits the registrations and heartbeats of the workloads.
+  /// Also permits the registrations, heartbeats and locks of the workloads.
   private static final String DEPLOYED_RULES =
       """
       key_prefix "bench/" { policy = "write" }
@@ -46,6 +46,7 @@ final class Security {
       service_prefix "bench-" { policy = "write" }
       service_prefix "service-" { policy = "write" }
       node_prefix "node-" { policy = "write" }
+      session_prefix "" { policy = "write" }
       """;
 
   static final Security NONE = new Security(null, null);
