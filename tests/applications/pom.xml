@@ -99,6 +99,24 @@
 
   <build>
     <plugins>
+      <!-- Outside src, so that the static analysis does not need the libraries of the peers. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>peers</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>peers</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- For tests/benchmarks/run. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -69,10 +69,18 @@ public final class TimedCaller {
     return switch (library) {
       case "client" -> new ClientStore(target);
       case "socket" -> new SocketStore(target);
-      case "curator" -> new CuratorStore(target);
-      case "jetcd" -> new JetcdStore(target);
+      case "curator" -> peer("CuratorStore");
+      case "jetcd" -> peer("JetcdStore");
       default -> throw new IllegalArgumentException("unknown library " + library);
     };
+  }
+
+  /// The sources are in `peers`, because the static analysis of `src` lacks their libraries.
+  private Store peer(String name) throws ReflectiveOperationException {
+    return Class.forName(Store.class.getPackageName() + "." + name)
+        .asSubclass(Store.class)
+        .getDeclaredConstructor(Target.class)
+        .newInstance(target);
   }
 
   /// Threads share the client, except for bare sockets and the rivals for a lock.
