@@ -57,7 +57,7 @@ final class ApplicationTable {
             List<Double> figures = caller.measure(task, round == 0 ? warmUp : measured, pause);
             List<String> shown =
                 task.figures().stream()
-                    .map(it -> number(figures.get(it.ordinal())) + " " + it.unit)
+                    .map(it -> number(figures.get(it.position)) + " " + it.unit)
                     .toList();
             System.err.println(
                 "round "
@@ -115,7 +115,7 @@ final class ApplicationTable {
   private double median(ApplicationTask task, Figure figure, ApplicationCaller caller) {
     double[] sorted =
         results.getOrDefault(new Cell(task, caller), List.of()).stream()
-            .mapToDouble(it -> it.get(figure.ordinal()))
+            .mapToDouble(it -> it.get(figure.position))
             .sorted()
             .toArray();
     return sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2];

@@ -9,16 +9,18 @@ import java.util.Set;
 /// @param pause the least milliseconds between the calls of a thread
 record ApplicationTask(
     String name, String task, int threads, int bytes, int pause, List<Figure> figures) {
-  /// In the order of a caller's answer.
+  /// A number at a position of a caller's answer.
   enum Figure {
-    RATE("per second"),
-    MEDIAN("median, ms"),
-    LONGEST("longest wait, ms"),
-    CPU("CPU time, µs");
+    RATE(0, "per second"),
+    MEDIAN(1, "median, ms"),
+    LONGEST(2, "longest wait, ms"),
+    CPU(3, "CPU time, µs");
 
+    final int position;
     final String unit;
 
-    Figure(String unit) {
+    Figure(int position, String unit) {
+      this.position = position;
       this.unit = unit;
     }
   }
