@@ -10,9 +10,13 @@ module org.consulkv.protocol {
       org.consulkv.client;
   exports org.consulkv.protocol.retry to
       org.consulkv.client;
+  exports org.consulkv.protocol.socket to
+      org.consulkv.client;
   exports org.consulkv.protocol.watch to
       org.consulkv.client;
 
   requires static org.jspecify;
+  requires java.net.http;
+  requires jdk.net;
   requires org.consulkv.net;
 }

@@ -14,11 +14,11 @@ import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.socket.AgentAddress;
 import org.jspecify.annotations.Nullable;
 
-/// The transport of the command line, on plain sockets: they start faster than the client of the
-/// JDK, and reach Unix sockets. Opens a connection for each request, unless it
-/// [reuses][#startReuse] them.
+/// The transport of the command line, which adds redirects and the wording of Consul's errors to a
+/// [Connection]. Opens a connection for each request, unless it [reuses][#startReuse] them.
 ///
 /// Threading: thread-safe; requests may be sent from several threads.
 public final class Client implements Transport {

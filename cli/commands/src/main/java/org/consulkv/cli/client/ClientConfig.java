@@ -1,6 +1,7 @@
 package org.consulkv.cli.client;
 
 import java.util.Map;
+import org.consulkv.protocol.socket.AgentAddress;
 
 /// The agent's address, and how to connect to it. An empty string means "not set".
 ///
@@ -29,7 +30,7 @@ public record ClientConfig(
     String partition,
     boolean stale,
     Map<String, String> environment) {
-  public static final String DEFAULT_ADDRESS = "127.0.0.1:8500";
+  public static final String DEFAULT_ADDRESS = AgentAddress.DEFAULT;
 
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {

@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.consulkv.net.AddressFormat;
 import org.consulkv.net.Destinations;
+import org.consulkv.protocol.socket.AgentAddress;
 
 /// The value of the header `X-Consul-Connection`, from which an agent learns that a load balancer
 /// is in front of it, and the caller's own address.

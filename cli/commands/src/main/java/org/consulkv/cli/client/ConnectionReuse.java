@@ -3,9 +3,10 @@ package org.consulkv.cli.client;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.cli.client.Connection.TlsSocket;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.socket.Connection;
+import org.consulkv.protocol.socket.TlsLayer;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the requests of a command share a connection to the agent and a TLS context, because a
@@ -27,7 +28,7 @@ final class ConnectionReuse {
   private boolean isOn;
   private long startNanos;
   private @Nullable Established idle;
-  private @Nullable TlsSocket tls;
+  private @Nullable TlsLayer tls;
   private long tlsMadeNanos;
 
   /// A connection, and the time at which its handshakes were complete.
@@ -53,9 +54,9 @@ final class ConnectionReuse {
     closeIdle();
   }
 
-  synchronized TlsSocket tls(ClientConfig config) throws IOException {
+  synchronized TlsLayer tls(ClientConfig config) throws IOException {
     if (tls == null || !isUsable(tlsMadeNanos)) {
-      tls = new TlsSocket(config);
+      tls = TlsContext.of(config);
       tlsMadeNanos = clock.nanos();
     }
     return tls;
@@ -70,8 +71,7 @@ final class ConnectionReuse {
   /// may have closed it meanwhile.
   ///
   /// @param timeout of that request; null for no limit
-  synchronized @Nullable Established take(Request request, @Nullable Duration timeout)
-      throws IOException {
+  synchronized @Nullable Established take(Request request, @Nullable Duration timeout) {
     Established taken = idle;
     if (taken == null || !isUsable(taken.sinceNanos())) {
       closeIdle();
@@ -81,7 +81,7 @@ final class ConnectionReuse {
       return null;
     }
     idle = null;
-    taken.connection().startRequest(timeout);
+    taken.connection().startRequest(timeout, System.nanoTime());
     return taken;
   }
 

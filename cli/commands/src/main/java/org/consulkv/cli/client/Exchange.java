@@ -2,11 +2,11 @@ package org.consulkv.cli.client;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +23,13 @@ import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.socket.AgentAddress;
+import org.consulkv.protocol.socket.Connection;
+import org.consulkv.protocol.socket.Dialer;
+import org.consulkv.protocol.socket.NetError;
+import org.consulkv.protocol.socket.ResponseReader;
+import org.consulkv.protocol.socket.Route;
+import org.consulkv.protocol.socket.TlsLayer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one request over sockets. An attempt opens a new connection, unless it can [reuse
@@ -30,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 final class Exchange {
-  private static final int COPY_BYTES = 64 * 1024;
   private static final int MAX_REDIRECTS = 10;
   private static final int FORBIDDEN = 403;
 
@@ -245,7 +251,10 @@ final class Exchange {
         }
       }
       String name = named ? client.config.tlsServerName() : server.host();
-      Connection opened = Connection.open(client, server, name, proxy, timeout);
+      var route = new Route(server, name, proxy);
+      // Loading TLS is slow, and the agent's handshake timeout starts with the connection.
+      TlsLayer tls = route.needsTls() ? client.reuse.tls(client.config) : null;
+      Connection opened = new Dialer().open(route, tls, timeout);
       return sendOn(client.reuse.adopt(opened), to, proxy);
     } catch (IOException e) {
       NetError error = NetError.of(e, server);
@@ -272,14 +281,16 @@ final class Exchange {
       if (client.isForAgent && request.path().startsWith("/v1/agent/")) {
         describeWay(connection.tcpSocket(), server, proxy != null);
       }
-      write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection);
-      Response response = ResponseReader.read(connection, request);
-      if (response.source().equals(Response.Source.NONE)) {
-        if (keepsConnection()) {
-          client.reuse.offer(established);
-        } else {
-          connection.close();
-        }
+      ResponseReader head = connection.send(request, to.location(), headersFor(server));
+      // After an error, a load balancer may find a better agent for the next connection.
+      if ((head.status() != 200 && head.status() != 404) || !head.isComplete()) {
+        return head.streaming();
+      }
+      Response response = head.whole();
+      if (keepsConnection() && head.allowsAnother()) {
+        client.reuse.offer(established);
+      } else {
+        connection.close();
       }
       return response;
     } catch (IOException e) {
@@ -326,49 +337,11 @@ final class Exchange {
         + "\"";
   }
 
-  /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
-  private void write(Redirect to, @Nullable HttpProxy forwarder, Connection connection)
-      throws IOException {
-    AgentAddress server = to.server();
-    byte[] body = request.body();
-    Request.Upload stream = request.upload();
-    StringBuilder head = new StringBuilder(256);
-    head.append(request.method()).append(forwarder == null ? " " : " http://" + server.authority());
-    head.append(to.location()).append(" HTTP/1.1\r\n");
-    for (Map.Entry<String, List<String>> header : headersFor(server).entrySet()) {
-      for (String value : header.getValue()) {
-        head.append(header.getKey()).append(": ").append(value).append("\r\n");
-      }
-    }
-    if (forwarder != null) {
-      head.append(forwarder.authorizationLine());
-    }
-    if (stream != null || body != null || !request.method().equals("GET")) {
-      long length = stream != null ? stream.length() : body == null ? 0 : body.length;
-      head.append("Content-Length: ").append(length).append("\r\n");
-    }
-    head.append("\r\n");
-    byte[] headBytes = head.toString().getBytes(StandardCharsets.UTF_8);
-    if (body != null && body.length < COPY_BYTES) {
-      byte[] both = new byte[headBytes.length + body.length];
-      System.arraycopy(headBytes, 0, both, 0, headBytes.length);
-      System.arraycopy(body, 0, both, headBytes.length, body.length);
-      connection.write(both);
-      return;
-    }
-    connection.write(headBytes);
-    if (stream != null) {
-      writeBody(stream.bytes().get(), connection);
-    } else if (body != null) {
-      writeBody(new ByteArrayInputStream(body), connection);
-    }
-  }
-
   /// Another host than the target receives no credentials, and its own name.
-  private Map<String, List<String>> headersFor(AgentAddress server) {
+  private List<String> headersFor(AgentAddress server) {
     boolean isTarget = client.target.isSameHost(server);
     Map<String, List<String>> all = new LinkedHashMap<>();
-    all.put("Host", List.of(server.unix() ? "localhost" : server.authority()));
+    all.put("Host", List.of(server.hostHeader()));
     all.put("User-Agent", List.of("consul-kv"));
     if (!keepsConnection()) {
       all.put("Connection", List.of("close"));
@@ -381,7 +354,13 @@ final class Exchange {
         all.put(header.getKey(), header.getValue());
       }
     }
-    return all;
+    List<String> lines = new ArrayList<>();
+    for (Map.Entry<String, List<String>> header : all.entrySet()) {
+      for (String value : header.getValue()) {
+        lines.add(header.getKey() + ": " + value);
+      }
+    }
+    return lines;
   }
 
   private void putCredentials(Map<String, List<String>> all) {
@@ -393,16 +372,6 @@ final class Exchange {
     } else if (!client.config.basicAuth().isEmpty()) {
       byte[] password = client.config.basicAuth().getBytes(StandardCharsets.UTF_8);
       all.put("Authorization", List.of("Basic " + Base64.getEncoder().encodeToString(password)));
-    }
-  }
-
-  /// The agent may refuse a large body and close the connection before it has read everything. Its
-  /// response is still valid.
-  private static void writeBody(InputStream source, Connection connection) throws IOException {
-    byte[] part = new byte[COPY_BYTES];
-    int length = source.read(part);
-    while (length >= 0 && connection.send(part, length)) {
-      length = source.read(part);
     }
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.cli.client;
 import org.consulkv.net.Ascii;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.socket.AgentAddress;
 
 /// The destination of a request: a URL, or where any number of redirects have led.
 ///

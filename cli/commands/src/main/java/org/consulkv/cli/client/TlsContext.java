@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Security;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -17,6 +15,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.pki.P256Provider;
+import org.consulkv.protocol.socket.NetError;
+import org.consulkv.protocol.socket.TlsLayer;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the TLS context from PEM files.
@@ -52,22 +52,15 @@ final class TlsContext {
     Security.setProperty(PROVIDER + end, "");
   }
 
-  /// Without the optimizing compiler, ChaCha20 is three times as fast as AES. Changes only the
-  /// order of the suites.
-  static String[] fastestFirst(String[] suites) {
-    List<String> first = new ArrayList<>();
-    List<String> others = new ArrayList<>();
-    for (String suite : suites) {
-      (IS_COLD && suite.equals("TLS_CHACHA20_POLY1305_SHA256") ? first : others).add(suite);
+  static TlsLayer of(ClientConfig config) throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys(config), trust(config), null);
+      // Without the optimizing compiler, ChaCha20 is three times as fast as AES.
+      return new TlsLayer(context, IS_COLD ? "TLS_CHACHA20_POLY1305_SHA256" : "");
+    } catch (GeneralSecurityException | IOException e) {
+      throw NetError.ofTls(e.getMessage(), e);
     }
-    first.addAll(others);
-    return first.toArray(new String[0]);
-  }
-
-  static SSLContext of(ClientConfig config) throws IOException, GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys(config), trust(config), null);
-    return context;
   }
 
   private static TrustManager[] trust(ClientConfig config)

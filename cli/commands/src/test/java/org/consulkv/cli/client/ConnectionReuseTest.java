@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.socket.TlsLayer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,7 +130,7 @@ class ConnectionReuseTest {
   @Test
   void readsTheCertificatesAgainOnlyAfterTheLifetime() throws IOException {
     ClientConfig config = ClientConfig.of(agent.address(), false);
-    Connection.TlsSocket first = client.reuse.tls(config);
+    TlsLayer first = client.reuse.tls(config);
     assertThat(client.reuse.tls(config)).isSameAs(first);
     clock.nowNanos += ConnectionReuse.LIFETIME_NANOS;
     assertThat(client.reuse.tls(config)).isNotSameAs(first);

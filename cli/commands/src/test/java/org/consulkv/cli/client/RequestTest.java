@@ -10,6 +10,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.socket.AgentAddress;
 import org.consulkv.testkit.tls.FakeProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

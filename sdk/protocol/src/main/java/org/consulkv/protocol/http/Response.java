@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.protocol.json.JsonError;
@@ -50,6 +49,27 @@ public final class Response implements AutoCloseable {
     this.body = body;
   }
 
+  /// Creates a response whose body is in memory.
+  public Response(Request request, int status, List<String> headers, byte[] body) {
+    this(request, Source.NONE, status, headers, new InMemory(body));
+  }
+
+  /// Hands its array over without a copy.
+  private static final class InMemory extends ByteArrayInputStream {
+    InMemory(byte[] bytes) {
+      super(bytes);
+    }
+
+    @Override
+    public synchronized byte[] readAllBytes() {
+      if (pos > 0) {
+        return super.readAllBytes();
+      }
+      pos = count;
+      return buf;
+    }
+  }
+
   public Request request() {
     return request;
   }
@@ -79,24 +99,25 @@ public final class Response implements AutoCloseable {
 
   /// Returns the values of a header that may be repeated.
   public List<String> headers(String name) {
-    return values(headers, name);
+    return headers.stream()
+        .filter(line -> isNamed(line, name))
+        .map(line -> line.substring(name.length() + 1).trim())
+        .toList();
   }
 
   public static String header(List<String> headers, String name) {
-    List<String> values = values(headers, name);
-    return values.isEmpty() ? "" : values.get(0);
-  }
-
-  private static List<String> values(List<String> headers, String name) {
-    List<String> values = new ArrayList<>();
     for (String line : headers) {
-      if (line.length() > name.length()
-          && line.charAt(name.length()) == ':'
-          && line.regionMatches(true, 0, name, 0, name.length())) {
-        values.add(line.substring(name.length() + 1).trim());
+      if (isNamed(line, name)) {
+        return line.substring(name.length() + 1).trim();
       }
     }
-    return values;
+    return "";
+  }
+
+  private static boolean isNamed(String line, String name) {
+    return line.length() > name.length()
+        && line.charAt(name.length()) == ':'
+        && line.regionMatches(true, 0, name, 0, name.length());
   }
 
   /// The header lines, as `Name: value`.

@@ -1,4 +1,4 @@
-package org.consulkv.cli.client;
+package org.consulkv.protocol.socket;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,10 +12,10 @@ import org.consulkv.protocol.http.NetworkFault;
 import org.jspecify.annotations.Nullable;
 
 /// A network error, with a text in the wording of Go's `net` package, which scripts may compare.
-record NetError(NetworkFault fault, String text) {
+public record NetError(NetworkFault fault, String text) {
   private static final String DENIED = "permission denied";
 
-  static NetError of(IOException error, AgentAddress target) {
+  public static NetError of(IOException error, AgentAddress target) {
     String message = String.valueOf(error.getMessage());
     if (error instanceof ProxyException) {
       return new NetError(NetworkFault.PROXY, message);
@@ -45,7 +45,7 @@ record NetError(NetworkFault fault, String text) {
   }
 
   /// Wraps a failure to load the files for TLS, or of a handshake.
-  static IOException ofTls(@Nullable String reason, Exception cause) {
+  public static IOException ofTls(@Nullable String reason, Exception cause) {
     return new SSLException("tls: " + reason, cause);
   }
 

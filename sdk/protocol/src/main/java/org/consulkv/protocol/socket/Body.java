@@ -1,4 +1,4 @@
-package org.consulkv.cli.client;
+package org.consulkv.protocol.socket;
 
 import java.io.EOFException;
 import java.io.IOException;

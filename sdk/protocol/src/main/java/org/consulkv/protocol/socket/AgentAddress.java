@@ -1,4 +1,4 @@
-package org.consulkv.cli.client;
+package org.consulkv.protocol.socket;
 
 import org.consulkv.net.Ascii;
 import org.consulkv.net.HostPort;
@@ -13,7 +13,7 @@ import org.consulkv.protocol.http.PercentEncoding;
 /// @param authority host and port as they appear in URLs
 /// @param prefix the path that precedes `/v1` behind a reverse proxy; empty or starting with `/`
 /// @param userInfo `user:password` as in the URL, or empty
-record AgentAddress(
+public record AgentAddress(
     String scheme,
     String host,
     int port,
@@ -21,9 +21,10 @@ record AgentAddress(
     boolean unix,
     String prefix,
     String userInfo) {
+  public static final String DEFAULT = "127.0.0.1:8500";
 
-  static AgentAddress parse(String address, boolean tls) {
-    String rest = address.isEmpty() ? ClientConfig.DEFAULT_ADDRESS : address;
+  public static AgentAddress parse(String address, boolean tls) {
+    String rest = address.isEmpty() ? DEFAULT : address;
     String scheme = tls ? "https" : "http";
     int mark = rest.indexOf("://");
     if (mark >= 0) {
@@ -68,21 +69,26 @@ record AgentAddress(
     }
   }
 
-  boolean tls() {
+  public boolean tls() {
     return scheme.equals("https");
   }
 
-  HostPort hostPort() {
+  public HostPort hostPort() {
     return new HostPort(host, port);
   }
 
   /// `host:port`, or the path of a unix socket.
-  String peer() {
+  public String peer() {
     return unix ? host : hostPort().toString();
   }
 
+  /// The value of the header `Host`.
+  public String hostHeader() {
+    return unix ? "localhost" : authority;
+  }
+
   /// Whether credentials for this address may go to the other one.
-  boolean isSameHost(AgentAddress other) {
+  public boolean isSameHost(AgentAddress other) {
     return unix == other.unix && Ascii.same(host, other.host);
   }
 }
