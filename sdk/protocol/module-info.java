@@ -1,5 +1,7 @@
 /** Internal to the client of consul-kv. */
 module org.consulkv.protocol {
+  exports org.consulkv.protocol.agents to
+      org.consulkv.client;
   exports org.consulkv.protocol.http to
       org.consulkv.client;
   exports org.consulkv.protocol.json to

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,38 +15,39 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.consulkv.net.HostNames;
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
 
 /// The settings for HTTPS connections to agents.
 ///
-/// Threading: confined to the thread of the builder; an unmodified [#copy] is thread-safe.
+/// Threading: confined to the thread of the builder; an unmodified [copy][#copyFor] is thread-safe.
 final class AgentTls {
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
-
   @Nullable Path authorities;
   @Nullable Path certificate;
   @Nullable Path key;
   String serverName = "";
   boolean verifies = true;
 
+  /// Whether a host has a name that the JDK does not verify, such as one with an underscore.
+  private boolean hasUnusualHost;
+
   boolean isDefault() {
     return authorities == null && certificate == null && serverName.isEmpty() && verifies;
   }
 
-  AgentTls copy() {
+  AgentTls copyFor(List<Route> routes) {
     AgentTls copy = new AgentTls();
+    copy.hasUnusualHost = routes.stream().anyMatch(route -> isUnusual(route.serverName()));
     copy.authorities = authorities;
     copy.certificate = certificate;
     copy.key = key;
@@ -56,7 +56,11 @@ final class AgentTls {
     return copy;
   }
 
-  /// The files and directories that [#applyTo] may read.
+  private static boolean isUnusual(String host) {
+    return !host.contains(":") && URI.create("//" + PercentEncoding.path(host)).getHost() == null;
+  }
+
+  /// The files and directories that [#context] may read.
   List<Path> places(Environment environment) {
     List<Path> places =
         new ArrayList<>(
@@ -68,25 +72,17 @@ final class AgentTls {
   }
 
   /// @throws IllegalArgumentException if a file cannot be used
-  void applyTo(
-      HttpClient.Builder http, Environment environment, List<URI> agents, HostNames hosts) {
-    if (isDefault()
-        && environment.systemAuthorities().isEmpty()
-        && agents.stream().allMatch(agent -> agent.getHost() != null)) {
-      return;
-    }
+  SSLContext context(Environment environment) {
     try {
+      if (isDefault() && environment.systemAuthorities().isEmpty() && !hasUnusualHost) {
+        return SSLContext.getDefault();
+      }
       SSLContext context = SSLContext.getInstance("TLS");
-      var verifier = new Verifier(verifies ? trust(environment) : null, serverName, hosts);
+      var verifier = new Verifier(verifies ? trust(environment) : null, !serverName.isEmpty());
       context.init(keys(), new TrustManager[] {verifier}, null);
       // A resumed session skips the certificate, which may have expired. 0 would mean no limit.
       context.getClientSessionContext().setSessionTimeout(1);
-      http.sslContext(context);
-      if (serverName.matches("[A-Za-z0-9.-]*[A-Za-z]")) {
-        SSLParameters parameters = context.getDefaultSSLParameters();
-        parameters.setServerNames(List.of(new SNIHostName(serverName)));
-        http.sslParameters(parameters);
-      }
+      return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException("cannot use the files for TLS: " + e, e);
     }
@@ -170,57 +166,53 @@ final class AgentTls {
     return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 
-  /// Java's HTTP client has no option for the expected name, but leaves that check to the trust
-  /// manager.
+  /// Verifies the name itself where the JDK would not: one that differs from the host of a request,
+  /// or is unusual. The transport passes it as the peer's host.
   private static final class Verifier extends X509ExtendedTrustManager {
     private final @Nullable X509ExtendedTrustManager standard;
-    private final String serverName;
-    private final HostNames hosts;
+    private final boolean hasServerName;
 
     /// @param standard null to accept any certificate
-    /// @param serverName empty to expect the host of the address
-    Verifier(@Nullable X509ExtendedTrustManager standard, String serverName, HostNames hosts) {
+    Verifier(@Nullable X509ExtendedTrustManager standard, boolean hasServerName) {
       this.standard = standard;
-      this.serverName = serverName;
-      this.hosts = hosts;
+      this.hasServerName = hasServerName;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      String name =
-          serverName.isEmpty()
-              ? hosts.nameOf(engine.getPeerHost(), engine.getPeerPort()).orElse("")
-              : serverName;
-      if (standard != null && name.isEmpty()) {
+      if (standard != null && !verifiedHere(standard, chain, type, engine.getPeerHost())) {
         standard.checkServerTrusted(chain, type, engine);
-      } else if (standard != null) {
-        standard.checkServerTrusted(chain, type);
-        if (Objects.requireNonNullElse(chain[0].getSubjectAlternativeNames(), List.<List<?>>of())
-            .stream()
-            .noneMatch(entry -> matches(name.toLowerCase(Locale.ROOT), entry))) {
-          throw new CertificateException("the agent's certificate is not valid for " + name);
-        }
       }
-    }
-
-    private static boolean matches(String name, List<?> alternativeName) {
-      String value = String.valueOf(alternativeName.get(1)).toLowerCase(Locale.ROOT);
-      return alternativeName.get(0).equals(DNS_NAME)
-          ? value.equals(name) || value.equals(name.replaceFirst("^[^.]+\\.", "*."))
-          : alternativeName.get(0).equals(IP_ADDRESS) && Environment.isInNetwork(name, value);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      checkServerTrusted(chain, type);
+      String name = ((SSLSocket) socket).getHandshakeSession().getPeerHost();
+      if (standard != null && !verifiedHere(standard, chain, type, name)) {
+        standard.checkServerTrusted(chain, type, socket);
+      }
+    }
+
+    /// Returns false if the name is one for the JDK.
+    private boolean verifiedHere(
+        X509ExtendedTrustManager authorities, X509Certificate[] chain, String type, String name)
+        throws CertificateException {
+      if (!hasServerName && !isUnusual(name)) {
+        return false;
+      }
+      authorities.checkServerTrusted(chain, type);
+      if (!HostNames.matches(chain[0], name)) {
+        throw new CertificateException("the agent's certificate is not valid for " + name);
+      }
+      return true;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      throw new CertificateException("this trust manager is only for the HTTP client");
+      throw new CertificateException("this trust manager is only for connections to agents");
     }
 
     @Override

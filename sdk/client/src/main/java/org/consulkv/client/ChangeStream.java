@@ -15,7 +15,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.agents.OpenStream;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
+import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.TimedOut;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.watch.ChangeFeed;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Without a leader, it starts with the result of a stale read as its first `reset`. The stream
 /// itself is never stale, so no later `reset` can come from a server that is behind.
 ///
-/// If [Connections] has no connection that it may keep, it takes turns: it connects, reads what it
-/// has missed, and disconnects before it calls the listener. The agent starts a resumed stream with
+/// If the client has no connection that it may keep, it takes turns: it connects, reads what it has
+/// missed, and disconnects before it calls the listener. The agent starts a resumed stream with
 /// those changes, or else with a heartbeat.
 ///
 /// Threading: one reader at a time; any thread may disconnect.
@@ -56,13 +62,9 @@ final class ChangeStream<K, C> implements Watch {
   /// The acknowledged groups that the listener has not got yet.
   private final Queue<C> received = new ArrayDeque<>();
 
-  private Failover.@Nullable Attempt source;
-  private volatile @Nullable Connection connection;
+  private volatile @Nullable OpenStream connection;
   private volatile @Nullable Subscription task;
   private volatile boolean stale;
-
-  /// @param isTurn whether the lease is only for a short request
-  private record Connection(ResponseBody body, Connections.Lease lease, boolean isTurn) {}
 
   private interface Group<K, C> {
     /// @param written the `put` events
@@ -115,7 +117,7 @@ final class ChangeStream<K, C> implements Watch {
       Function<Json, K> keyOf,
       Group<K, C> group) {
     this.reads = reads.consistency() == Consistency.STALE ? reads.with(Consistency.DEFAULT) : reads;
-    this.transport = reads.transport().agents();
+    this.transport = reads.transport();
     this.target = target;
     this.streamTarget = this.reads.consistency().apply(streamTarget);
     this.asEvent = asEvent;
@@ -165,52 +167,58 @@ final class ChangeStream<K, C> implements Watch {
   private C next(Duration connectLimit) {
     try {
       while (received.isEmpty()) {
-        Connection open = connection;
-        if (open == null || !feed.hasToken(transport.credentials().token())) {
-          open = transport.call(connectLimit, this::connect);
+        OpenStream open = connection;
+        if (open == null || !feed.hasToken(transport.token())) {
+          open = connect(connectLimit);
         }
         receive(open);
         if (open.isTurn() && received.isEmpty()) {
-          transport.pause(open.lease().scheduleStreamTurn());
+          transport.clock().pause(open.scheduleTurn());
         }
       }
       return received.remove();
+    } catch (ClientError e) {
+      abandon();
+      throw ConsulException.of(e);
+    } catch (InterruptedException e) {
+      abandon();
+      throw ConsulException.interrupted("the stream", e);
     } catch (Throwable e) {
-      if (source != null && e instanceof ConsulException failure) {
-        source.failed(failure);
-      }
-      source = null;
       abandon();
       throw e;
     }
   }
 
   /// Reads a group or a heartbeat, or all groups of a turn.
-  private void receive(Connection open) {
+  private void receive(OpenStream open) throws InterruptedException {
     try {
       read();
       stale = false;
       if (open.isTurn()) {
-        catchUp(open.body());
+        catchUp(open.response());
         disconnect();
       }
-    } catch (ConsulException e) {
-      if (!open.lease().isRevoked()) {
-        open.lease().failed(e);
-        throw e;
+    } catch (IOException | ChangeFeed.Unsupported | ClientError e) {
+      if (Thread.interrupted()) {
+        throw (InterruptedException) new InterruptedException().initCause(e);
+      } else if (!open.isRevoked()) {
+        ClientError failure = failure(e);
+        open.failed(failure);
+        throw failure;
       }
       disconnect();
     }
   }
 
-  private void catchUp(ResponseBody body) {
+  private void catchUp(Response turn) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    Duration rest = CATCH_UP;
-    while (!received.isEmpty()
-        && !rest.isNegative()
-        && (feed.hasUnread() || body.awaitData(rest))) {
-      read();
-      rest = Durations.rest(CATCH_UP, startNanos);
+    turn.setReadTimeout(CATCH_UP);
+    try {
+      while (!received.isEmpty() && Durations.rest(CATCH_UP, startNanos).isPositive()) {
+        read();
+      }
+    } catch (TimedOut _) {
+      // That was the last group. The next turn reads one that was incomplete.
     }
   }
 
@@ -220,59 +228,49 @@ final class ChangeStream<K, C> implements Watch {
   }
 
   private void disconnect() {
-    Connection open = connection;
+    OpenStream open = connection;
     connection = null;
     if (open != null) {
-      open.body().close();
+      open.close();
     }
   }
 
-  private Connection connect(Failover.Attempt attempt) {
+  private OpenStream connect(Duration limit) {
     disconnect();
-    Optional<Connections.Lease> held = transport.holdForStream(attempt);
-    Agents lane = task == null ? transport : transport.watching();
-    Connections.Lease lease = held.orElseGet(() -> lane.borrow(attempt.address(), attempt.share()));
-    JdkTransport http = new JdkTransport(transport);
-    Response response =
-        http.stream(
-            feed.resuming(http.get(streamTarget)), attempt.address(), lease, attempt.share());
-    Connection open = new Connection((ResponseBody) response.body(), lease, held.isEmpty());
+    Agents agents = (task == null ? transport : transport.watching()).withTimeout(limit);
+    OpenStream open = agents.openStream(feed.resuming(agents.get(streamTarget)), this::accept);
     connection = open;
-    try {
-      feed.open(response);
-    } catch (IOException | ChangeFeed.Unsupported e) {
-      disconnect();
-      throw failure(e);
-    }
-    held.ifPresent(it -> it.allowRevocation(response::close));
-    source = attempt;
     return open;
   }
 
-  /// Reads a group, or a heartbeat between groups.
-  private void read() {
-    Changes changes = new Changes();
+  private void accept(Response response) {
     try {
-      feed.read(changes)
-          .ifPresent(index -> {
-            received.add(group.of(index, changes.reset, changes.written, changes.deleted));
-            feed.acknowledge();
-          });
+      feed.open(response);
     } catch (IOException | ChangeFeed.Unsupported e) {
       throw failure(e);
-    } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the stream", e);
     }
   }
 
-  private static ConsulException failure(Exception error) {
+  /// Reads a group, or a heartbeat between groups.
+  private void read() throws IOException, InterruptedException {
+    Changes changes = new Changes();
+    feed.read(changes)
+        .ifPresent(index -> {
+          received.add(group.of(index, changes.reset, changes.written, changes.deleted));
+          feed.acknowledge();
+        });
+  }
+
+  private static ClientError failure(Exception error) {
     String message = String.valueOf(error.getMessage());
-    if (error instanceof ChangeFeed.Unsupported) {
-      return ConsulException.unsupported(message);
-    }
-    return error.getCause() instanceof ConsulException cause
-        ? cause
-        : new ConsulException(ConsulException.Kind.CONNECTION_LOST, message, error);
+    return switch (error) {
+      case ClientError known -> known;
+      case ChangeFeed.Unsupported _ -> ClientError.unsupported(message);
+      case TimedOut _ ->
+          ClientError.ofNetwork(
+              "the stream had no heartbeat: " + message, NetworkFault.TIMEOUT, error);
+      default -> ClientError.ofLostConnection("the stream failed: " + message, error);
+    };
   }
 
   /// Keeps the last change of each entry.
@@ -285,8 +283,12 @@ final class ChangeStream<K, C> implements Watch {
     public JsonObject parse(InputStream line) throws IOException {
       JsonObject event = Json.parse(line.readAllBytes()).fields();
       if (event.text("Type").equals("error")) {
-        throw new ConsulException(
-            (int) event.number("Status"), "the stream", event.text("Message"), event.text("Kind"));
+        throw ClientError.ofResponse(
+                "",
+                (int) event.number("Status"),
+                header -> header.equals(FailureKind.HEADER) ? event.text("Kind") : "",
+                event.text("Message"))
+            .ofCall("the stream");
       }
       return event;
     }

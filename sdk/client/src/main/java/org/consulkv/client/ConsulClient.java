@@ -6,12 +6,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.agents.AgentSettings;
+import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.socket.AgentAddress;
+import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
 
 /// A client of one agent, or of several in one datacenter. Create one for your application and
@@ -31,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
-  private final JdkTransport transport;
+  private final Agents transport;
   private final Background background;
   private final Reads reads;
 
-  private ConsulClient(Agents agents, Background background, @Nullable StateDirectory state) {
-    this.transport = new JdkTransport(agents);
+  private ConsulClient(Agents transport, Background background, @Nullable StateDirectory state) {
+    this.transport = transport;
     this.background = background;
     this.reads =
         new Reads(
@@ -51,8 +57,8 @@ public final class ConsulClient implements AutoCloseable {
   /// Returns a client for an address such as `http://127.0.0.1:8500`. It does not block, and
   /// connects on first use, so it succeeds in an outage.
   ///
-  /// @throws IllegalArgumentException if the address does not have the form `http://host:port` or
-  ///   `https://host:port`
+  /// @throws IllegalArgumentException if the address does not have the form `http://host:port`,
+  ///   `https://host:port` or `unix:///path`
   public static ConsulClient of(URI address) {
     return builder(address).build();
   }
@@ -138,12 +144,17 @@ public final class ConsulClient implements AutoCloseable {
   ///   slash or is not encoded
   /// @throws IllegalStateException if the client is closed
   public String request(String method, String pathAndQuery, String body) {
-    if (!pathAndQuery.startsWith("/")) {
+    if (!method.matches("[\\w!#$%&'*+.^`|~-]+") || method.equals("CONNECT")) {
+      throw new IllegalArgumentException("invalid method: " + method);
+    } else if (!pathAndQuery.startsWith("/")) {
       throw new IllegalArgumentException("the path must start with a slash");
     }
-    JdkTransport agents =
-        pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
-    return Answer.to(agents.request(method, pathAndQuery).body(body.getBytes(UTF_8))).text();
+    String origin = "http://agent";
+    String target = URI.create(origin + pathAndQuery).toASCIIString().substring(origin.length());
+    Agents agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
+    return Answer.to(
+            agents.request(method, target.replaceFirst("#.*", "")).body(body.getBytes(UTF_8)))
+        .text();
   }
 
   /// Deregisters all services and waits once for their drain time. Then stops all watches and
@@ -157,7 +168,7 @@ public final class ConsulClient implements AutoCloseable {
   /// callback.
   @Override
   public void close() {
-    background.close(transport.agents()::close);
+    background.close(transport::close);
   }
 
   /// The settings of a client.
@@ -175,8 +186,6 @@ public final class ConsulClient implements AutoCloseable {
   ///
   /// Threading: confined to one thread.
   public static final class Builder {
-    private static final int MAX_PORT = 65_535;
-
     private final Environment environment;
     private final AgentTls tls = new AgentTls();
     private final Map<String, String> scope = new TreeMap<>();
@@ -204,7 +213,7 @@ public final class ConsulClient implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException unless it consists of printable ASCII characters
     public Builder token(String token) {
-      this.token = Credentials.requireValid("the token", token);
+      this.token = TokenSource.requireValid("the token", token);
       this.tokenFile = null;
       return this;
     }
@@ -312,33 +321,41 @@ public final class ConsulClient implements AutoCloseable {
       if (addresses.isEmpty()) {
         throw new IllegalArgumentException("a client needs at least one address");
       }
-      List<URI> agents = addresses.stream().map(Builder::dialable).toList();
-      agents.forEach(Builder::requireValid);
-      if (http != null && usesTls() && !tls.isDefault()) {
+      Map<String, Route> routes = new LinkedHashMap<>();
+      for (URI address : addresses) {
+        String url = dialable(address).toString().replaceFirst("/$", "");
+        routes.put(url, route(URI.create(url)));
+      }
+      if (http != null
+          && routes.values().stream().anyMatch(route -> route.target().tls())
+          && !tls.isDefault()) {
         throw new IllegalArgumentException(
             "settings for TLS, such as CONSUL_CACERT, cannot apply to your own httpClient: remove"
                 + " them or the httpClient");
       }
       Background background = new Background(onError, timeout);
-      Credentials credentials = new Credentials(token, tokenFile, basicAuth, background::report);
       StateDirectory state =
           stateDirectory == null
               ? null
               : new StateDirectory(stateDirectory, scope.toString(), background::report);
-      HostNames hosts = new HostNames();
-      HttpClients clients =
-          http == null ? newHttpClients(agents, hosts, background) : new HttpClients(http);
-      return new ConsulClient(
-          new Agents(
-              agents,
-              credentials,
-              new TreeMap<>(scope),
+      Map<String, String> parameters = new TreeMap<>(scope);
+      parameters.values().removeIf(String::isEmpty);
+      boolean usesTls = http == null && routes.values().stream().anyMatch(Route::needsTls);
+      var settings =
+          new AgentSettings(
+              routes,
+              new TokenSource(token, tokenFile, background::report),
+              basicAuth,
+              parameters,
               timeout,
-              clients,
-              hosts,
-              background::reportOnce),
-          background,
-          state);
+              new TlsFiles(
+                  tls.copyFor(List.copyOf(routes.values())),
+                  environment,
+                  usesTls,
+                  background::report),
+              http,
+              warning -> background.reportOnce(new ConsulException(Kind.REFUSED, warning, null)));
+      return new ConsulClient(Agents.of(settings), background, state);
     }
 
     /// Replaces an unspecified or empty host with loopback, as Consul's clients do. The JDK would
@@ -351,43 +368,32 @@ public final class ConsulClient implements AutoCloseable {
               .replaceFirst("^(https?://)\\[[0:]+]", "$1[::1]"));
     }
 
-    private static void requireValid(URI address) {
-      if ("unix".equals(address.getScheme())) {
+    private Route route(URI address) {
+      boolean isUnix = "unix".equals(address.getScheme());
+      if (isUnix && http != null) {
         throw new IllegalArgumentException(
-            "Java's HTTP client cannot use a Unix socket: give it a TCP address of the agent");
+            "your own httpClient cannot use a Unix socket: remove it, or use a TCP address");
       }
-      if (!String.valueOf(address.getScheme()).matches("https?")
-          || HostNames.host(address).isEmpty()
-          || HostNames.port(address) > MAX_PORT
-          || address.getQuery() != null
-          || address.getFragment() != null
-          || HostNames.hasLogin(address)) {
-        throw new IllegalArgumentException(
-            "the address must have the form http://host:port or https://host:port");
-      }
+      AgentAddress target =
+          isUnix
+              ? AgentAddress.parse("unix:" + address.getSchemeSpecificPart(), false)
+              : tcp(address);
+      String name = tls.serverName.isEmpty() ? target.host() : tls.serverName;
+      return new Route(target, name, isUnix || http != null ? null : environment.proxy(target));
     }
 
-    private boolean usesTls() {
-      return addresses.stream().anyMatch(address -> "https".equals(address.getScheme()));
-    }
-
-    private HttpClients newHttpClients(List<URI> agents, HostNames hosts, Background background) {
-      HttpClient.Builder created = HttpClient.newBuilder();
-      // Only a timeout of connecting proves that a write has not reached a machine that is down.
-      if (addresses.size() > 1) {
-        long nanos = TimeUnit.NANOSECONDS.convert(timeout) / addresses.size();
-        created.connectTimeout(Duration.ofNanos(Math.max(1, nanos)));
+    /// The error does not quote the address, which may contain a password.
+    private static AgentAddress tcp(URI address) {
+      String problem =
+          "the address must have the form http://host:port, https://host:port or unix:///path";
+      if (!address.toString().matches("https?://([\\w.-]+|\\[[^]]+])(:\\d+)?(/[^?#]*)?")) {
+        throw new IllegalArgumentException(problem);
       }
-      environment.proxies(agents, hosts).ifPresent(created::proxy);
-      if (!usesTls()) {
-        return new HttpClients(created, () -> {}, List.of(), background::report);
+      try {
+        return AgentAddress.parse(address.toASCIIString(), false);
+      } catch (ClientError e) {
+        throw new IllegalArgumentException(problem + ": " + e.text(), e);
       }
-      AgentTls settings = tls.copy();
-      return new HttpClients(
-          created,
-          () -> settings.applyTo(created, environment, agents, hosts),
-          settings.places(environment),
-          background::report);
     }
 
     static void log(RuntimeException error) {

@@ -1,12 +1,8 @@
 package org.consulkv.client;
 
-import java.net.http.HttpHeaders;
-import java.security.cert.CertificateException;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.NetworkFault;
 import org.jspecify.annotations.Nullable;
 
 /// A call failed. Expected outcomes, such as a missing key or a refused compare-and-set, are return
@@ -52,86 +48,64 @@ public final class ConsulException extends RuntimeException {
     NO_INSTANCE
   }
 
-  /// The end of a message about too many connections.
-  static final String CONNECTION_LIMIT =
+  private static final String CONNECTION_LIMIT =
       "; an agent accepts limits.http_max_conns_per_client connections (200 by default) from all"
           + " processes with one IP address: close unused watches, or raise that limit";
 
-  private static final int MAX_CAUSES = 32;
-
   private final Kind kind;
 
-  /// The same failure as the protocols classify it, without a cause.
+  /// The same failure as the protocols classify it.
   private final ClientError error;
 
+  /// For a failure that the library finds itself.
   ConsulException(Kind kind, String message, @Nullable Throwable cause) {
+    this(
+        kind,
+        message,
+        cause,
+        switch (kind) {
+          case UNREACHABLE, TIMEOUT, CONNECTION_LOST, NO_INSTANCE, SERVER_ERROR ->
+              new ClientError(message, ClientError.NO_RESPONSE);
+          case UNSUPPORTED, INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE ->
+              new ClientError(message);
+        });
+  }
+
+  private ConsulException(Kind kind, String message, @Nullable Throwable cause, ClientError error) {
     super(message, cause);
     this.kind = kind;
-    this.error = classify(kind, message, cause);
-  }
-
-  private ConsulException(String message, ConsulException cause) {
-    super(message, cause);
-    this.kind = cause.kind;
-    this.error = cause.error;
-  }
-
-  /// @param errorKind empty if there is none
-  ConsulException(int status, String call, String body, String errorKind) {
-    this(
-        call,
-        ClientError.ofResponse(
-            "", status, it -> it.equals(FailureKind.HEADER) ? errorKind : "", body));
-  }
-
-  ConsulException(int status, String call, String body, HttpHeaders headers) {
-    this(call, ClientError.ofResponse("", status, it -> headers.firstValue(it).orElse(""), body));
-  }
-
-  ConsulException(String call, ClientError response) {
-    super(
-        call
-            + " failed with status "
-            + response.status()
-            + ": "
-            + response.reason().strip()
-            + (response.isConnectionLimit() ? CONNECTION_LIMIT : ""));
-    this.error = response;
-    this.kind =
-        response.status() == 401 || response.status() == 403
-            ? Kind.DENIED
-            : response.status() < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
-  }
-
-  /// For a failure without an error response. A refused certificate is no outage.
-  private static ClientError classify(Kind kind, String message, @Nullable Throwable cause) {
-    if (kind == Kind.CONNECTION_LOST
-        && causes(cause).anyMatch(CertificateException.class::isInstance)) {
-      return classified(message, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED);
-    }
-    return switch (kind) {
-      case UNREACHABLE -> ClientError.ofNetwork(message, "", NetworkFault.UNREACHABLE, message);
-      case TIMEOUT, CONNECTION_LOST, NO_INSTANCE, SERVER_ERROR ->
-          new ClientError(message, ClientError.NO_RESPONSE);
-      case UNSUPPORTED -> classified(message, FailureKind.EXCLUDED, NetworkFault.OTHER);
-      case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE -> new ClientError(message);
-    };
-  }
-
-  private static ClientError classified(String message, FailureKind kind, NetworkFault fault) {
-    return new ClientError(message, "", -1, kind, fault, message);
+    this.error = error;
   }
 
   /// Returns the error that a protocol has thrown, as one of the public API.
   static ConsulException of(ClientError error) {
-    return error.getCause() instanceof ConsulException cause
-        ? cause
-        : malformed(error.text(), error);
+    Kind kind = kindOf(error);
+    String message =
+        (kind == Kind.MALFORMED_RESPONSE ? "malformed response: " : "")
+            + error.text()
+            + (error.isConnectionLimit() ? CONNECTION_LIMIT : "");
+    var converted = new ConsulException(kind, message, error.getCause(), error);
+    for (Throwable other : error.getSuppressed()) {
+      converted.addSuppressed(other instanceof ClientError attempt ? of(attempt) : other);
+    }
+    return converted;
   }
 
-  /// Returns this error as the protocols know it.
-  ClientError toClientError() {
-    return error.causedBy(this);
+  private static Kind kindOf(ClientError error) {
+    if (error.status() == 401 || error.status() == 403) {
+      return Kind.DENIED;
+    } else if (error.status() > 0) {
+      return error.status() < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
+    } else if (error.getCause() instanceof InterruptedException) {
+      return Kind.INTERRUPTED;
+    } else if (error.kind() == FailureKind.EXCLUDED) {
+      return Kind.UNSUPPORTED;
+    }
+    return switch (error.fault()) {
+      case UNREACHABLE -> Kind.UNREACHABLE;
+      case TIMEOUT -> Kind.TIMEOUT;
+      default -> error.isFaultOfAgent() ? Kind.CONNECTION_LOST : Kind.MALFORMED_RESPONSE;
+    };
   }
 
   /// This failure as the protocols classify it.
@@ -139,14 +113,9 @@ public final class ConsulException extends RuntimeException {
     return error;
   }
 
-  /// An error and its causes, which may form a cycle.
-  static Stream<Throwable> causes(@Nullable Throwable error) {
-    return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
-  }
-
   /// Returns an error that also says what the client does about this one.
   ConsulException explained(String reaction) {
-    return new ConsulException(reaction + ": " + getMessage(), this);
+    return new ConsulException(kind, reaction + ": " + getMessage(), this, error);
   }
 
   /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
@@ -182,20 +151,12 @@ public final class ConsulException extends RuntimeException {
     }
   }
 
-  static ConsulException unsupported(String feature) {
-    return new ConsulException(
-        Kind.UNSUPPORTED,
-        "the agent does not support " + feature + ", an extension of consul-kv",
-        null);
-  }
-
   static ConsulException malformed(String problem, @Nullable Throwable cause) {
     return new ConsulException(Kind.MALFORMED_RESPONSE, "malformed response: " + problem, cause);
   }
 
   static ConsulException interrupted(String call, InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return new ConsulException(Kind.INTERRUPTED, call + " was interrupted", cause);
+    return of(ClientError.interrupted(call, cause));
   }
 
   /// The cause of the failure.

@@ -2,15 +2,11 @@ package org.consulkv.client;
 
 import java.io.File;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.net.HostPort;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.net.ProxySettings;
+import org.consulkv.protocol.socket.AgentAddress;
+import org.jspecify.annotations.Nullable;
 
 /// The variables that the command line honours, with the same precedence. An empty one is not set.
 /// Errors quote no address, which may contain a password.
@@ -32,7 +33,7 @@ record Environment(Map<String, String> variables) {
     }
     Optional<String> login = get("CONSUL_HTTP_AUTH");
     URI first = addresses.get(0);
-    if (addresses.size() == 1 && HostNames.hasLogin(first)) {
+    if (addresses.size() == 1 && String.valueOf(first.getRawAuthority()).contains("@")) {
       login = Optional.of(first.getAuthority().replaceFirst("@[^@]*$", ""));
       addresses.set(0, URI.create(first.toString().replaceFirst("//[^/]*@", "//")));
     }
@@ -71,78 +72,26 @@ record Environment(Map<String, String> variables) {
     return get("SSL_CERT_FILE").isPresent() && get("SSL_CERT_DIR").isPresent();
   }
 
-  /// Selects proxies by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`; empty if no agent needs one.
-  Optional<ProxySelector> proxies(List<URI> agents, HostNames hosts) {
-    if (agents.stream().map(this::proxy).toList().stream().allMatch(Proxy.NO_PROXY::equals)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new ProxySelector() {
-          @Override
-          public List<Proxy> select(URI agent) {
-            return List.of(proxy(hosts.origin(agent)));
-          }
-
-          @Override
-          public void connectFailed(URI agent, SocketAddress proxy, IOException error) {
-            // The call fails with this error.
-          }
-        });
-  }
-
-  private Proxy proxy(URI agent) {
-    String variable = agent.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
-    Optional<String> url = inAnyCase(variable);
-    if (url.isEmpty() || isDirect(agent)) {
-      return Proxy.NO_PROXY;
-    }
-    URI proxy = uri(variable, withScheme(url.get().strip()));
-    if (!"http".equals(proxy.getScheme())
-        || HostNames.host(proxy).isEmpty()
-        || HostNames.hasLogin(proxy)) {
-      throw new IllegalArgumentException(
-          variable
-              + " must have the form http://host:port for the Java client: add the agent to"
-              + " NO_PROXY, or pass your own httpClient");
-    }
-    return new Proxy(
-        Proxy.Type.HTTP,
-        InetSocketAddress.createUnresolved(HostNames.host(proxy), HostNames.port(proxy)));
-  }
-
-  private boolean isDirect(URI agent) {
-    String host = HostNames.host(agent).toLowerCase(Locale.ROOT);
-    String exceptions = "localhost,127.0.0.0/8,::1," + inAnyCase("NO_PROXY").orElse("");
-    return Stream.of(exceptions.toLowerCase(Locale.ROOT).split(",", -1))
-        .map(entry ->
-            entry.strip().replaceFirst("^(\\[.*]|[^:]*):" + HostNames.port(agent) + "$", "$1"))
-        .anyMatch(entry ->
-            entry.equals("*")
-                || host.equals(entry)
-                || host.endsWith(entry.replaceFirst("^(\\*?\\.)?", "."))
-                || isInNetwork(host, entry));
-  }
-
-  /// @param network an address, or a network in CIDR notation
-  static boolean isInNetwork(String host, String network) {
-    String[] parts = network.split("/(?=[0-9]{1,3}$)", 2);
-    byte[] address = literal(host);
-    byte[] base = literal(parts[0]);
-    int hostBits = parts.length == 1 ? 0 : base.length * Byte.SIZE - Integer.parseInt(parts[1]);
-    return address.length > 0
-        && address.length == base.length
-        && new BigInteger(1, address).xor(new BigInteger(1, base)).bitLength() <= hostBits;
-  }
-
-  /// Returns the bytes of an IP address; none for other text.
-  private static byte[] literal(String text) {
+  /// Selects the proxy by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. Where the variable is not
+  /// set, the JVM's settings for HTTP proxies apply.
+  ///
+  /// @return null for a direct connection
+  @Nullable HttpProxy proxy(AgentAddress agent) {
     try {
-      return text.matches("[0-9]+(\\.[0-9]+){3}|\\[?[0-9a-f]*:[0-9a-f:.]+]?")
-          ? InetAddress.getByName(text).getAddress()
-          : new byte[0];
-    } catch (UnknownHostException _) {
-      return new byte[0];
+      if (inAnyCase(agent.tls() ? "HTTPS_PROXY" : "HTTP_PROXY").isPresent()) {
+        return new ProxySettings(variables).select(agent.tls(), agent.hostPort()).orElse(null);
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
+    ProxySelector jvm = ProxySelector.getDefault();
+    URI url = URI.create(agent.scheme() + "://" + agent.authority());
+    List<Proxy> all = jvm == null ? List.of() : jvm.select(url);
+    return !all.isEmpty()
+            && all.getFirst().type() == Proxy.Type.HTTP
+            && all.getFirst().address() instanceof InetSocketAddress at
+        ? new HttpProxy(HttpProxy.Protocol.HTTP, new HostPort(at.getHostString(), at.getPort()), "")
+        : null;
   }
 
   private static String withScheme(String address) {

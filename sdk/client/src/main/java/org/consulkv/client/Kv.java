@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.consulkv.protocol.agents.Agents;
 
 /// The key-value store. Text is encoded as UTF-8.
 ///
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 ///
 /// Threading: thread-safe.
 public final class Kv {
-  private final JdkTransport transport;
+  private final Agents transport;
   private final Reads reads;
 
   /// The reason for the writes; empty for none.
@@ -237,7 +238,7 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
     String target = healthTarget("kv-health", path(key));
-    JdkTransport agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
+    Agents agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
     return Targets.put(agents, target, Json.write(binding.json())).json().isTrue();
   }
 
@@ -336,7 +337,7 @@ public final class Kv {
     return new PassingKeys(reads.requiring(KvBinding.FEATURE));
   }
 
-  private JdkTransport withHealth() {
+  private Agents withHealth() {
     return transport.requiring(KvBinding.FEATURE);
   }
 
@@ -508,8 +509,8 @@ public final class Kv {
     return new KvPrefixes(reads, prefixes);
   }
 
-  private JdkTransport agentsFor(List<KvOperation> operations) {
-    JdkTransport agents =
+  private Agents agentsFor(List<KvOperation> operations) {
+    Agents agents =
         operations.stream().anyMatch(KvOperation::dependsOnAgent)
             ? transport.firstAgent()
             : transport;
@@ -524,7 +525,7 @@ public final class Kv {
     return operations.stream().map(KvOperation::json).toList();
   }
 
-  private TxnResult execute(JdkTransport agents, Object request, boolean conditional) {
+  private TxnResult execute(Agents agents, Object request, boolean conditional) {
     Answer response = Targets.put(agents, noted("/v1/txn"), Json.write(request));
     boolean rolledBack = response.status() == 409;
     Json json = rolledBack ? Json.parse(response.body()) : response.json();

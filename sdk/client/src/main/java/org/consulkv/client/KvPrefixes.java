@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.consulkv.protocol.agents.Agents;
 import org.jspecify.annotations.Nullable;
 
 /// The keys below several prefixes, read as one state of the store. A transaction that writes to
@@ -236,7 +237,7 @@ public final class KvPrefixes {
   ///
   /// @return true also if the agent cannot say, as without ACLs
   private boolean mayReadAny() {
-    JdkTransport transport = reads.transport();
+    Agents transport = reads.transport();
     byte[] checks =
         Json.write(
             prefixes.stream()

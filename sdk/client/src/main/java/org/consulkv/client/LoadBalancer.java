@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.ClientError;
 import org.jspecify.annotations.Nullable;
 
 /// Selects healthy instances of a service by weighted round-robin, without a request. A watch
@@ -417,7 +418,7 @@ public final class LoadBalancer implements Watch {
   }
 
   private static boolean couldNotConnect(Exception error) {
-    return ConsulException.causes(error)
+    return ClientError.causes(error)
         .anyMatch(cause ->
             cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException

@@ -3,13 +3,14 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.retry.Retries;
 
 /// Ends a contender in a job, which continues during an outage.
-record LockRelease(JdkTransport agents, Background background, Contender contender, Duration ttl) {
+record LockRelease(Agents agents, Background background, Contender contender, Duration ttl) {
   /// A session outlives its TTL while there is no leader, because a new leader restarts it.
   private static final Duration BEYOND_TTL = Duration.ofMinutes(10);
 

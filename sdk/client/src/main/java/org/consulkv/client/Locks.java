@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
@@ -35,7 +36,7 @@ public final class Locks {
   static final Duration RETRIES = Duration.ofSeconds(1);
 
   private final Reads reads;
-  private final JdkTransport transport;
+  private final Agents transport;
   private final Background background;
   private final Settings settings;
 
@@ -177,7 +178,7 @@ public final class Locks {
         wait);
   }
 
-  private static LockRequests requests(JdkTransport agents) {
+  private static LockRequests requests(Agents agents) {
     return new LockRequests(agents, LockRequests::sendOnce);
   }
 

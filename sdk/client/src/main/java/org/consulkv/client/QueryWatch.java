@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.watch.QueryCursor;
@@ -39,7 +40,7 @@ final class QueryWatch<T> implements Watch {
   private static final Duration STALE_INTERVAL = Duration.ofSeconds(1);
 
   private final Reads reads;
-  private final JdkTransport transport;
+  private final Agents transport;
   private final String target;
   private final Function<Json, T> parse;
 

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.agents.Agents;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and watches with one consistency.
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state keeps the results of watches; null for none
 /// @param wasLeaderless whether the last watch of this client started without a leader
 record Reads(
-    JdkTransport transport,
+    Agents transport,
     Background background,
     Consistency consistency,
     @Nullable StateDirectory state,

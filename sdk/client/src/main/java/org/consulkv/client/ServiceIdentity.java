@@ -9,6 +9,7 @@ import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentity implements AutoCloseable {
-  private final JdkTransport transport;
+  private final Agents transport;
   private final String service;
   private final LeafKeyManager keys;
   private final Subscription rootsWatch;

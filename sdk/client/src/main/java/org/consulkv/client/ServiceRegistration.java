@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
@@ -58,7 +59,7 @@ final class ServiceRegistration implements Registration {
   private static final int REPLACED = 409;
   private static final AtomicLong LAST_REGISTRANT = new AtomicLong();
 
-  private final JdkTransport agents;
+  private final Agents agents;
   private final Background background;
   private final ServiceInstance instance;
   private final Options options;
@@ -96,7 +97,7 @@ final class ServiceRegistration implements Registration {
   private boolean stopped; // guarded by this object's lock
 
   ServiceRegistration(
-      JdkTransport transport,
+      Agents transport,
       Background background,
       ServiceInstance instance,
       Options options,
@@ -195,9 +196,7 @@ final class ServiceRegistration implements Registration {
     try {
       presence.requireStable();
     } catch (ClientError e) {
-      throw e.getCause() == null && e.status() == ClientError.NO_RESPONSE
-          ? new ConsulException(ConsulException.Kind.CONNECTION_LOST, e.text(), e)
-          : ConsulException.of(e);
+      throw ConsulException.of(e);
     }
   }
 
@@ -257,7 +256,7 @@ final class ServiceRegistration implements Registration {
   }
 
   private void send(boolean healthy) {
-    JdkTransport candidates = candidates();
+    Agents candidates = candidates();
     try {
       candidates.onOneAgent(
           agentless ? agentlessTimeout() : candidates.timeout(), agent -> report(agent, healthy));
@@ -269,7 +268,7 @@ final class ServiceRegistration implements Registration {
     registered = true;
   }
 
-  private void report(JdkTransport agent, boolean healthy) {
+  private void report(Agents agent, boolean healthy) {
     boolean mayHaveIt = agentless ? !currentAgent.isEmpty() : agent.address().equals(currentAgent);
     sentDefinition =
         !mayHaveIt
@@ -283,7 +282,7 @@ final class ServiceRegistration implements Registration {
   }
 
   /// Returns the agents that may get the next heartbeat.
-  private JdkTransport candidates() {
+  private Agents candidates() {
     if (agentless || requiresAgentless) {
       return agents;
     } else if (instance.host().isEmpty()) {
@@ -320,7 +319,7 @@ final class ServiceRegistration implements Registration {
     return !agentless && registrant.hasNewToken(agents);
   }
 
-  private void define(JdkTransport agent) {
+  private void define(Agents agent) {
     String notes = notes(agent);
     Request request = Registrant.registration(agent);
     if (instance.host().isEmpty()) {
@@ -349,7 +348,7 @@ final class ServiceRegistration implements Registration {
   /// Makes the next agent get the request if this one lacks agentless registration.
   private static ClientError asLackOfAgent(ClientError error) {
     return RegistrationMode.isUnsupported(error)
-        ? ConsulException.unsupported("agentless registration").error()
+        ? ClientError.unsupported("agentless registration")
         : error;
   }
 
@@ -384,7 +383,7 @@ final class ServiceRegistration implements Registration {
     }
   }
 
-  private void remove(JdkTransport agent, RegistrationMode from) {
+  private void remove(Agents agent, RegistrationMode from) {
     try {
       registrant.deregister(agent, from);
     } catch (ClientError e) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.protocol.socket.AgentAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,21 +134,21 @@ class EnvironmentTest {
         .forEach((host, exceptions) ->
             assertThat(
                     new Environment(Map.of("HTTP_PROXY", "proxy:1", "NO_PROXY", exceptions))
-                        .proxies(List.of(URI.create("http://" + host + ":1")), new HostNames()))
+                        .proxy(AgentAddress.parse(host + ":1", false)))
                 .as(host)
-                .isEmpty());
+                .isNull());
   }
 
   @Test
   void refusesWhatItCannotHonour() {
     Map.of(
-            "CONSUL_HTTP_ADDR=unix:///run/consul", "Unix socket",
+            "CONSUL_HTTP_ADDR=ftp://agent", "must have the form",
             "CONSUL_HTTP_ADDR=user:secret@a b", "CONSUL_HTTP_ADDR",
             "CONSUL_HTTP_TOKEN_FILE=/missing", "/missing",
             "CONSUL_CACERT=/missing", "/missing",
             "CONSUL_CLIENT_KEY=key.pem", "CONSUL_CLIENT_CERT",
             "CONSUL_HTTP_SSL_VERIFY=no", "CONSUL_HTTP_SSL_VERIFY",
-            "HTTPS_PROXY=socks5://user:secret@proxy", "HTTPS_PROXY")
+            "HTTPS_PROXY=socks4://user:secret@proxy", "HTTPS_PROXY")
         .forEach((variable, message) ->
             assertThatThrownBy(() -> builder("CONSUL_HTTP_ADDR=https://agent", variable).build())
                 .isInstanceOf(IllegalArgumentException.class)

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; requests may be sent from several threads.
 public final class Client implements Transport {
-  /// Our agents answer a GET with 405, or with 403 if it is blocked. Consul's answer with 404.
-  static final String PROBE = "/v1/kv-renew/probe";
-
   final ClientConfig config;
   final AgentAddress target;
   final @Nullable Duration timeout;

@@ -1,7 +1,10 @@
 package org.consulkv.protocol.http;
 
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A request that failed or was answered with an unexpected status. The message names the request
@@ -11,6 +14,7 @@ public final class ClientError extends RuntimeException {
   public static final int NO_RESPONSE = 0;
 
   private static final int OTHER_FAILURE = -1;
+  private static final int MAX_CAUSES = 32;
 
   private final String path;
   private final String reason;
@@ -60,8 +64,8 @@ public final class ClientError extends RuntimeException {
       Duration retryAfter,
       String declaredKind,
       String effect,
-      @Nullable RuntimeException cause) {
-    super(message, cause, false, false);
+      @Nullable Throwable cause) {
+    super(message, cause, true, false);
     this.path = path;
     this.retryAfter = retryAfter;
     this.reason = reason;
@@ -76,6 +80,40 @@ public final class ClientError extends RuntimeException {
   public static ClientError ofNetwork(
       String message, String path, NetworkFault fault, String reason) {
     return new ClientError(message, path, NO_RESPONSE, FailureKind.NO_RESPONSE, fault, reason);
+  }
+
+  public static ClientError ofNetwork(
+      String message, NetworkFault fault, @Nullable Throwable cause) {
+    return ofNetwork(message, "", fault, message).with(message, cause);
+  }
+
+  /// Returns the error for a connection that has failed. A refused certificate is no outage.
+  public static ClientError ofLostConnection(String message, Throwable cause) {
+    return causes(cause).anyMatch(CertificateException.class::isInstance)
+        ? own(message, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED).with(message, cause)
+        : ofNetwork(message, NetworkFault.CLOSED, cause);
+  }
+
+  /// Returns the error for an agent that lacks an extension.
+  public static ClientError unsupported(String feature) {
+    String message = "the agent does not support " + feature + ", an extension of consul-kv";
+    return own(message, FailureKind.EXCLUDED, NetworkFault.OTHER);
+  }
+
+  /// Returns the error for an interrupted call, and sets the interrupt status again.
+  public static ClientError interrupted(String call, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    String message = call + " was interrupted";
+    return new ClientError(message).with(message, cause);
+  }
+
+  private static ClientError own(String message, FailureKind kind, NetworkFault fault) {
+    return new ClientError(message, "", OTHER_FAILURE, kind, fault, message);
+  }
+
+  /// An error and its causes, which may form a cycle.
+  public static Stream<Throwable> causes(@Nullable Throwable error) {
+    return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
   /// Classifies an error response.
@@ -110,10 +148,14 @@ public final class ClientError extends RuntimeException {
         : new ClientError(message, status);
   }
 
-  /// Returns the same error, with that of the transport as its cause.
-  public ClientError causedBy(RuntimeException failure) {
+  /// Returns the same error response, with a message that names the call.
+  public ClientError ofCall(String call) {
+    return with(call + " failed with status " + status + ": " + reason.strip(), null);
+  }
+
+  private ClientError with(String message, @Nullable Throwable cause) {
     return new ClientError(
-        text(), path, status, kind, fault, reason, retryAfter, declaredKind, effect, failure);
+        message, path, status, kind, fault, reason, retryAfter, declaredKind, effect, cause);
   }
 
   /// The body of the response or the error of the network, without the request. Only for display.
@@ -187,6 +229,11 @@ public final class ClientError extends RuntimeException {
     return status > 0
         ? status >= 500 && !isRefusal() && !isRefusedEverywhere()
         : status == NO_RESPONSE || fault.isTls() || kind == FailureKind.EXCLUDED;
+  }
+
+  /// Whether the request was not sent, or the agent says that it changed nothing.
+  public boolean hadNoEffect() {
+    return fault == NetworkFault.UNREACHABLE || effect.equals("none");
   }
 
   /// Whether the limit of connections from one address has refused the request.

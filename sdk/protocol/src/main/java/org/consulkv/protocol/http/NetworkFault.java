@@ -13,6 +13,8 @@ public enum NetworkFault {
   UNREACHABLE,
   /// The other side has closed or reset the connection.
   CLOSED,
+  /// The Java client got no complete response in time.
+  TIMEOUT,
   /// The server's certificate has expired, or is not valid yet.
   CERTIFICATE_EXPIRED,
   /// The server's certificate is not valid for the host.

@@ -170,6 +170,12 @@ public final class Request {
     return path;
   }
 
+  /// The method and the path, without a query, which may contain secrets.
+  public String describe() {
+    int query = path.indexOf('?');
+    return method + " " + (query < 0 ? path : path.substring(0, query));
+  }
+
   /// Each as `name=value`, encoded; without those of a blocking query.
   public List<String> params() {
     return params;

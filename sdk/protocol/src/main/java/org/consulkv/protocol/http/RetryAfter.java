@@ -18,7 +18,8 @@ public final class RetryAfter {
   private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
   /// The routes for health also use status 429 for their result, but without `Retry-After`.
-  private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
+  private static final String HEALTH =
+      "/v1/(agent/health/.*|operator/autopilot/(health|state)(\\?.*)?)";
 
   /// A consistent read of keys has these with status 500.
   private static final String REFUSAL_KINDS = "overloaded|too-many-requests";

@@ -2,11 +2,15 @@ package org.consulkv.protocol.http;
 
 import java.time.Duration;
 
-/// Carries requests to an agent. The command line has one on sockets, the Java client one on
-/// `java.net.http`, and the simulator one in virtual time. All protocols are written against it.
+/// Carries requests to an agent: on sockets for the command line and the Java client, and in
+/// virtual time for the simulator. All protocols are written against it.
 ///
 /// Threading: thread-safe; calls block.
 public interface Transport {
+  /// Every agent refuses a `GET` of this path at once, without asking a server: ours with 405, or
+  /// with 403 if it is blocked, and Consul's with 404.
+  String PROBE = "/v1/kv-renew/probe";
+
   /// Sends a request, and returns when the status and the headers of its response have arrived. It
   /// accepts any status. Before that, it may wait out refusals, and try other agents.
   ///

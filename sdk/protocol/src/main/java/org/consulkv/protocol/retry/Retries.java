@@ -172,7 +172,7 @@ public final class Retries {
       }
       boolean isUnsent = error.fault() == NetworkFault.UNREACHABLE;
       if (!error.isFaultOfAgent()
-          || (isWrite && !isUnsent && !error.effect().equals("none"))
+          || (isWrite && !error.hadNoEffect())
           || other == Alternative.NONE
           || elapsed.compareTo(limit) > 0) {
         return new Step(Next.GIVE_UP);

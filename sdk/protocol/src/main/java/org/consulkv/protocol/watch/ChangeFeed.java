@@ -126,11 +126,6 @@ public final class ChangeFeed {
     lastId = "";
   }
 
-  /// Whether data has arrived that [#read] has not returned yet.
-  public boolean hasUnread() {
-    return line != null && line.start < line.limit;
-  }
-
   /// One line after the other, of any length. An incomplete last one is an error.
   private static final class Line extends InputStream {
     private final InputStream in;

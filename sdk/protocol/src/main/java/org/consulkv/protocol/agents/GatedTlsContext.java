@@ -1,4 +1,4 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
@@ -16,17 +16,20 @@ import javax.net.ssl.TrustManager;
 /// A TLS context that can refuse new connections. The JDK's HTTP client has no limit for those, but
 /// creates an engine before it opens each, and fails the request if that throws.
 final class GatedTlsContext extends SSLContext {
+  /// @param serverName the host that the trust manager gets, in place of that of the request
   /// @param admits called once for each connection
-  GatedTlsContext(SSLContext base, BooleanSupplier admits) {
-    super(new Gate(base, admits), base.getProvider(), base.getProtocol());
+  GatedTlsContext(SSLContext base, String serverName, BooleanSupplier admits) {
+    super(new Gate(base, serverName, admits), base.getProvider(), base.getProtocol());
   }
 
   private static final class Gate extends SSLContextSpi {
     private final SSLContext base;
+    private final String serverName;
     private final BooleanSupplier admits;
 
-    Gate(SSLContext base, BooleanSupplier admits) {
+    Gate(SSLContext base, String serverName, BooleanSupplier admits) {
       this.base = base;
+      this.serverName = serverName;
       this.admits = admits;
     }
 
@@ -35,7 +38,7 @@ final class GatedTlsContext extends SSLContext {
       if (!admits.getAsBoolean()) {
         throw new IllegalStateException("the shared connection was closed");
       }
-      return base.createSSLEngine(host, port);
+      return base.createSSLEngine(serverName, port);
     }
 
     @Override

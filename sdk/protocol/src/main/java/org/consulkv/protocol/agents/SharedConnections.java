@@ -1,21 +1,34 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.consulkv.net.HostNames;
+import org.consulkv.net.HttpProxy;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.socket.Outgoing;
+import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP/2 connections to one agent, which long requests share.
+/// The HTTP/2 connections to one agent, which long requests share. They need HTTPS, and no proxy
+/// but a plain one without a password.
 ///
 /// The JDK's client keeps one such connection, and gives no access to it. It does not reveal the
 /// server's limit for streams, and fails beyond it. It never notices a half-open connection. While
@@ -31,8 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///   HTTP/1.1, or the files for TLS have changed. Its client stops after its last request.
 ///
 /// Threading: guarded by its own lock, also the state of each connection.
-@SuppressWarnings("FutureReturnValueIgnored") // the callbacks do not throw
-final class SharedConnections implements AutoCloseable {
+final class SharedConnections {
   private static final int MAX_CONNECTIONS = 10;
 
   /// HAProxy allows 100, nginx 128, Consul 250 and consul-kv 1,000. A cancelled stream counts until
@@ -53,11 +65,13 @@ final class SharedConnections implements AutoCloseable {
     RETIRED
   }
 
-  private final HttpClients http;
+  private final Route route;
+  private final AgentSettings settings;
+  private final JdkExchange jdk;
   private final List<Connection> connections = new ArrayList<>();
 
-  /// The client for short requests, which is replaced when the files for TLS change.
-  private @Nullable HttpClient origin;
+  /// That of the connections. It is replaced when the files for TLS change.
+  private @Nullable SSLContext origin;
 
   private long nextProbeNanos = System.nanoTime();
 
@@ -66,35 +80,41 @@ final class SharedConnections implements AutoCloseable {
 
   private boolean closed;
 
-  SharedConnections(HttpClients http) {
-    this.http = http;
+  SharedConnections(Route route, AgentSettings settings, JdkExchange jdk) {
+    this.route = route;
+    this.settings = settings;
+    this.jdk = jdk;
   }
 
   /// Reserves a stream, which the caller must [release][Connection#release].
   ///
-  /// @param probe a request that the agent answers at once, with the caller's credentials
+  /// @param probe a request that the agent answers at once
   /// @param limit for how long to wait for a probe
   /// @return empty if HTTP/2 cannot be used now
-  Optional<Connection> open(HttpRequest probe, Duration limit) {
-    if (!probe.uri().getScheme().equals("https") || !http.isOwner()) {
+  Optional<Connection> open(Supplier<Outgoing> probe, Duration limit) {
+    HttpProxy proxy = route.proxy();
+    if (!route.target().tls()
+        || settings.ownHttp() != null
+        || (proxy != null
+            && (proxy.protocol() != HttpProxy.Protocol.HTTP || !proxy.userInfo().isEmpty()))) {
       return Optional.empty();
     }
     try {
-      return open(http.get(), probe, limit);
+      return open(settings.tls().get().context(), settings.token().get().isEmpty(), probe, limit);
     } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the wait for an HTTP/2 connection", e);
+      throw ClientError.interrupted("the wait for an HTTP/2 connection", e);
     }
   }
 
   private synchronized Optional<Connection> open(
-      HttpClient current, HttpRequest probe, Duration limit) throws InterruptedException {
+      SSLContext current, boolean isAnonymous, Supplier<Outgoing> probe, Duration limit)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     if (!current.equals(origin)) {
       origin = current;
       List.copyOf(connections).forEach(Connection::retire);
     }
     connections.forEach(Connection::expireIfIdle);
-    boolean isAnonymous = probe.headers().firstValue("X-Consul-Token").isEmpty();
     while (!closed && !(isAnonymous && deniesByDefault)) {
       Optional<Connection> ready = withRoom(State.OPEN);
       if (ready.isPresent()) {
@@ -104,7 +124,7 @@ final class SharedConnections implements AutoCloseable {
       Duration rest = Agents.rest(limit, startNanos);
       if (isProbing() && !rest.isNegative()) {
         TimeUnit.NANOSECONDS.timedWait(this, rest.toNanos());
-      } else if (isProbing() || !startProbe(probe)) {
+      } else if (isProbing() || !startProbe(current, probe)) {
         break;
       }
     }
@@ -116,12 +136,12 @@ final class SharedConnections implements AutoCloseable {
   }
 
   /// Returns false during a pause, and if all connections are full.
-  private boolean startProbe(HttpRequest probe) {
+  private boolean startProbe(SSLContext tls, Supplier<Outgoing> probe) {
     if (System.nanoTime() - nextProbeNanos < 0) {
       return false;
     }
     if (withRoom(State.UNKNOWN).isEmpty() && connections.size() < MAX_CONNECTIONS) {
-      connections.add(new Connection());
+      connections.add(new Connection(tls));
     }
     Optional<Connection> unknown = withRoom(State.UNKNOWN);
     unknown.ifPresent(connection -> connection.probe(probe));
@@ -138,8 +158,7 @@ final class SharedConnections implements AutoCloseable {
     nextProbeNanos = System.nanoTime() + time.toNanos();
   }
 
-  @Override
-  public synchronized void close() {
+  synchronized void close() {
     closed = true;
     List.copyOf(connections).forEach(Connection::retire);
     notifyAll();
@@ -147,18 +166,30 @@ final class SharedConnections implements AutoCloseable {
 
   final class Connection {
     private final AtomicBoolean mayConnect = new AtomicBoolean();
-    private final HttpClient client = http.another(() -> mayConnect.getAndSet(false));
+    final HttpClient client;
     private State state = State.UNKNOWN;
     private boolean wasOpen;
     private int streams;
     private long usedNanos;
 
-    <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
-      return client.sendAsync(
-          HttpRequest.newBuilder(request, (_, _) -> true)
-              .version(HttpClient.Version.HTTP_2)
-              .build(),
-          handler);
+    private Connection(SSLContext tls) {
+      SSLParameters parameters = tls.getDefaultSSLParameters();
+      parameters.setServerNames(HostNames.indication(route.serverName()));
+      HttpProxy proxy = route.proxy();
+      HttpClient.Builder builder =
+          HttpClient.newBuilder()
+              .sslContext(
+                  new GatedTlsContext(tls, route.serverName(), () -> mayConnect.getAndSet(false)))
+              .sslParameters(parameters)
+              .executor(Executors.newVirtualThreadPerTaskExecutor())
+              .proxy(
+                  proxy == null
+                      ? HttpClient.Builder.NO_PROXY
+                      : ProxySelector.of(
+                          InetSocketAddress.createUnresolved(
+                              proxy.address().host(), proxy.address().port())));
+      Optional.ofNullable(settings.connectTimeout()).ifPresent(builder::connectTimeout);
+      client = builder.build();
     }
 
     void release() {
@@ -171,12 +202,12 @@ final class SharedConnections implements AutoCloseable {
 
     /// An agent without memory for further streams counts them as connections, and then refuses
     /// them. They would lock out the other processes of this machine.
-    void failed(ConsulException error) {
+    void failed(ClientError error) {
       synchronized (SharedConnections.this) {
-        if (error.errorKind().equals("too-many-connections")) {
+        if (error.declaredKind().equals("too-many-connections")) {
           pauseProbes(PAUSE_AFTER_REFUSAL);
           List.copyOf(connections).forEach(Connection::retire);
-        } else if (state == State.OPEN && error.isTransient()) {
+        } else if (state == State.OPEN && (error.isTransient() || error.isRefusal())) {
           state = State.UNKNOWN;
         }
       }
@@ -188,23 +219,30 @@ final class SharedConnections implements AutoCloseable {
       }
     }
 
-    private void probe(HttpRequest request) {
+    private void probe(Supplier<Outgoing> probe) {
       mayConnect.set(true);
-      CompletableFuture<HttpResponse<Void>> response = send(request, BodyHandlers.discarding());
       state = State.PROBING;
-      response
-          .copy()
-          .orTimeout(PROBE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-          .whenComplete((answer, error) -> {
-            if (!response.isDone()) {
-              response.cancel(true);
-            }
-            probed(answer, error instanceof TimeoutException);
-          });
+      Thread.ofVirtual().name("consul-client-probe").start(() -> sendProbe(probe));
+    }
+
+    private void sendProbe(Supplier<Outgoing> probe) {
+      HttpResponse<?> answer = null;
+      boolean timedOut = false;
+      CompletableFuture<HttpResponse<Void>> response = new CompletableFuture<>();
+      try {
+        HttpRequest request = jdk.request(HttpClient.Version.HTTP_2, probe.get());
+        response = client.sendAsync(request, BodyHandlers.discarding());
+        answer = response.get(PROBE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (IOException | ExecutionException | InterruptedException | TimeoutException e) {
+        timedOut = e instanceof TimeoutException; // a request on a socket then reports the cause
+        response.cancel(true);
+      } finally {
+        probed(answer, timedOut);
+      }
     }
 
     /// @param answer null after a failure
-    private void probed(@Nullable HttpResponse<Void> answer, boolean timedOut) {
+    private void probed(@Nullable HttpResponse<?> answer, boolean timedOut) {
       synchronized (SharedConnections.this) {
         mayConnect.set(false);
         SharedConnections.this.notifyAll();

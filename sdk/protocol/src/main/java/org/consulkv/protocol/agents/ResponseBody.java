@@ -1,4 +1,4 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,31 +13,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.client.ConsulException.Kind;
+import java.util.function.Supplier;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.TimedOut;
+import org.consulkv.protocol.socket.Outgoing;
 
-/// The body of an endless response. Unlike the JDK's input stream, it has a timeout. It requests
-/// data only when the reader needs it. Its errors have a [ConsulException] as their cause.
+/// The body of a response of `java.net.http`. Unlike the JDK's input stream, it has a timeout. It
+/// requests data only when the reader needs it.
 ///
 /// Threading: one reader; any thread may close it. The HTTP client's threads pass data through a
 /// queue.
 @SuppressWarnings("FutureReturnValueIgnored") // the methods of a subscription do not throw
 final class ResponseBody extends InputStream
     implements Flow.Subscriber<List<ByteBuffer>>, Response.Source {
-  private final Connections.Lease lease;
   private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
   /// Actions that the reader runs.
-  private final BlockingQueue<Runnable> signals = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
   private final Queue<ByteBuffer> unread = new ArrayDeque<>();
-  private Duration timeout = Duration.ofNanos(Long.MAX_VALUE);
+  private Supplier<Duration> timeout = () -> Duration.ofNanos(Long.MAX_VALUE);
   private boolean ended;
-  private volatile boolean closed;
 
-  /// @param lease closed with this body
-  ResponseBody(Connections.Lease lease) {
-    this.lease = lease;
+  private interface Signal {
+    void run() throws IOException;
+  }
+
+  /// Reads the whole body within the limit of a call.
+  byte[] readWithin(Outgoing call) throws IOException {
+    timeout = call::rest;
+    try {
+      return readAllBytes();
+    } catch (IOException e) {
+      close();
+      throw e instanceof TimedOut ? new TimedOut(call.limit(), null) : e;
+    }
   }
 
   @Override
@@ -48,18 +58,8 @@ final class ResponseBody extends InputStream
 
   @Override
   public int read(byte[] into, int offset, int length) throws IOException {
-    try {
-      while (unread.isEmpty() && !ended) {
-        if (!awaitData(timeout)) {
-          throw new ConsulException(
-              Kind.TIMEOUT, "the stream had no heartbeat for " + Agents.format(timeout), null);
-        }
-      }
-    } catch (ConsulException e) {
-      if (!closed) {
-        lease.failed(e);
-      }
-      throw new IOException(e.getMessage(), e);
+    while (unread.isEmpty() && !ended) {
+      awaitSignal(timeout.get()).run();
     }
     ByteBuffer buffer = unread.peek();
     if (buffer == null) {
@@ -73,34 +73,29 @@ final class ResponseBody extends InputStream
     return count;
   }
 
-  /// Waits for data or the end, and returns false if the time ends first.
-  boolean awaitData(Duration limit) {
-    if (!unread.isEmpty()) {
-      return true;
-    }
+  private Signal awaitSignal(Duration limit) throws IOException {
     subscription.thenAccept(source -> source.request(1));
     try {
-      Runnable signal = signals.poll(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-      if (signal != null) {
-        signal.run();
+      Signal signal = signals.poll(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+      if (signal == null) {
+        throw new TimedOut(limit, null);
       }
-      return signal != null;
+      return signal;
     } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the stream", e);
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
     }
   }
 
   @Override
   public void setReadTimeout(Duration limit) {
-    timeout = limit;
+    timeout = () -> limit;
   }
 
   @Override
   public void close() {
-    closed = true;
     subscription.thenAccept(Flow.Subscription::cancel);
     onError(new CancellationException());
-    lease.close();
   }
 
   @Override
@@ -116,7 +111,7 @@ final class ResponseBody extends InputStream
   @Override
   public void onError(Throwable error) {
     signals.add(() -> {
-      throw new ConsulException(Kind.CONNECTION_LOST, "the stream failed: " + error, error);
+      throw new IOException(error);
     });
   }
 

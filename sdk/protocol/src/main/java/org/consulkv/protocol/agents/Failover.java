@@ -1,4 +1,4 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.RetryBudget;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.retry.Retries.Alternative;
@@ -64,7 +64,7 @@ record Failover(
   <T> T call(Duration limit, Duration refusalLimit, Function<Attempt, T> action) {
     long startNanos = System.nanoTime();
     int first = position.get();
-    List<ConsulException> failures = new ArrayList<>();
+    List<ClientError> failures = new ArrayList<>();
     var retries = new Retries.Call(clock, budget, limit, refusalLimit);
     if (isVital) {
       retries.markVital();
@@ -76,14 +76,13 @@ record Failover(
         failing.remove(attempt.address());
         retries.succeeded();
         return result;
-      } catch (ConsulException e) {
+      } catch (ClientError e) {
         attempt.failed(e);
-        ClientError error = e.toClientError();
-        Next next = await(retries, attempt, error);
+        Next next = await(retries, attempt, e);
         if (next == Next.NEXT_AGENT) {
           failures.add(e);
         } else if (next == Next.GIVE_UP) {
-          if (error.isFaultOfAgent() && !(attempt.writing && e.mayHaveApplied())) {
+          if (e.isFaultOfAgent() && (!attempt.writing || e.hadNoEffect())) {
             failures.add(e);
             throw summarize(failures);
           }
@@ -98,15 +97,15 @@ record Failover(
     try {
       return retries.await(error, failed.writing, failed::alternative, () -> {});
     } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the pause before a retry", e);
+      throw ClientError.interrupted("the pause before a retry", e);
     }
   }
 
   /// Prefers the error of an agent that was reached, because `UNREACHABLE` means that none was.
-  private static ConsulException summarize(List<ConsulException> failures) {
-    ConsulException main =
+  private static ClientError summarize(List<ClientError> failures) {
+    ClientError main =
         failures.stream()
-            .filter(failure -> failure.kind() != Kind.UNREACHABLE)
+            .filter(failure -> failure.fault() != NetworkFault.UNREACHABLE)
             .findFirst()
             .orElse(failures.get(0));
     failures.stream().filter(failure -> !failure.equals(main)).forEach(main::addSuppressed);
@@ -161,8 +160,8 @@ record Failover(
     }
 
     /// Directs later calls to the next agent if this one has caused the error.
-    void failed(ConsulException error) {
-      if (error.toClientError().isFaultOfAgent()) {
+    void failed(ClientError error) {
+      if (error.isFaultOfAgent()) {
         failing.add(address());
         position.compareAndSet(agent, (agent + 1) % addresses.size());
       }

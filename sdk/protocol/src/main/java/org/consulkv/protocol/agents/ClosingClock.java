@@ -1,4 +1,4 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

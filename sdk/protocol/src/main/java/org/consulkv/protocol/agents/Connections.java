@@ -1,29 +1,35 @@
-package org.consulkv.client;
+package org.consulkv.protocol.agents;
 
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
+import java.io.IOException;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import org.consulkv.client.ConsulException.Kind;
+import java.util.function.Supplier;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.NetworkFault;
+import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.socket.Cancellation;
+import org.consulkv.protocol.socket.ConnectionPool;
+import org.consulkv.protocol.socket.Outgoing;
+import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the connections of a client to one agent below 100. The agent accepts 200 from all
 /// processes of a machine.
 ///
-/// Every request needs a [Lease]. The JDK opens a connection only if none is idle, so the limit for
-/// leases also limits its pool.
+/// Every request needs a [Lease]. The pool opens a connection only if none is idle, so the limit
+/// for leases also limits it.
 ///
 /// - **Short requests** use HTTP/1.1, where a timeout closes a connection that may be dead. Each
 ///   [Lane] has connections of its own, so it waits for no other lane. It also uses common ones
@@ -36,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// The sum is 60 common connections, 28 of the lanes, and 10 shared ones.
 ///
 /// Threading: thread-safe.
-final class Connections implements AutoCloseable {
+final class Connections {
   /// The time between the reads of a watch that has no connection.
   static final Duration TURN = Duration.ofSeconds(1);
 
@@ -65,9 +71,12 @@ final class Connections implements AutoCloseable {
   }
 
   private final String address;
-  private final HttpClients http;
+  private final AgentSettings settings;
+  private final ClosingClock clock;
+  private final ConnectionPool pool;
+  private final JdkExchange jdk;
   private final SharedConnections shared;
-  private final Consumer<RuntimeException> onWarning;
+  private final Set<Lease> open = ConcurrentHashMap.newKeySet();
   private final Semaphore common = new Semaphore(COMMON, true);
   private final Map<Lane, Semaphore> lanes = new EnumMap<>(Lane.class);
 
@@ -76,12 +85,13 @@ final class Connections implements AutoCloseable {
 
   private final AtomicLong lastStreamTurnNanos = new AtomicLong(System.nanoTime());
 
-  /// @param onWarning must drop repetitions
-  Connections(String address, HttpClients http, Consumer<RuntimeException> onWarning) {
+  Connections(String address, Route route, AgentSettings settings, ClosingClock clock) {
     this.address = address;
-    this.http = http;
-    this.onWarning = onWarning;
-    shared = new SharedConnections(http);
+    this.settings = settings;
+    this.clock = clock;
+    pool = new ConnectionPool(route, settings.tls(), settings.connectTimeout(), clock);
+    jdk = new JdkExchange(route.target());
+    shared = new SharedConnections(route, settings, jdk);
     for (Lane lane : Lane.values()) {
       lanes.put(lane, new Semaphore(lane.connections, true));
     }
@@ -89,22 +99,25 @@ final class Connections implements AutoCloseable {
 
   /// Returns a lease for a short request.
   ///
-  /// @throws ConsulException of the kind `UNREACHABLE` if none is free within the time
+  /// @throws ClientError with the fault `UNREACHABLE` if none is free within the time
   Lease borrow(Lane lane, Duration limit) {
     Semaphore own = Objects.requireNonNull(lanes.get(lane));
+    clock.requireOpen();
     return acquire(own, Duration.ZERO)
         .or(() -> acquire(common, Duration.ZERO))
         .or(() -> acquire(own, limit))
         .orElseThrow(() ->
-            new ConsulException(
-                Kind.UNREACHABLE, "timed out waiting for a free connection to " + address, null));
+            ClientError.ofNetwork(
+                "timed out waiting for a free connection to " + address,
+                NetworkFault.UNREACHABLE,
+                null));
   }
 
   /// Returns a lease for a blocking query or a stream; empty if there is none within the time.
   ///
   /// @param probe see [SharedConnections#open]
   /// @param queues false to wait only while a shared connection is being opened
-  Optional<Lease> hold(HttpRequest probe, Duration limit, boolean queues) {
+  Optional<Lease> hold(Supplier<Outgoing> probe, Duration limit, boolean queues) {
     long startNanos = System.nanoTime();
     Optional<Lease> stream = share(probe, limit);
     if (stream.isPresent() || shared.isProbing()) {
@@ -121,7 +134,8 @@ final class Connections implements AutoCloseable {
   /// Returns a lease for a presence request; empty if other presence requests have them all.
   ///
   /// @param probe see [SharedConnections#open]
-  Optional<Lease> holdForPresence(HttpRequest probe) {
+  Optional<Lease> holdForPresence(Supplier<Outgoing> probe) {
+    clock.requireOpen();
     if (common.tryAcquire() || revokeOldest()) {
       return Optional.of(new Lease(common, null));
     }
@@ -137,14 +151,14 @@ final class Connections implements AutoCloseable {
     for (Lease lease = revocable.poll(); lease != null; lease = revocable.poll()) {
       if (lease.ended.compareAndSet(false, true)) {
         lease.revoked = true;
-        lease.cancel.run();
+        lease.cancellation.cancel();
         return true;
       }
     }
     return false;
   }
 
-  private Optional<Lease> share(HttpRequest probe, Duration limit) {
+  private Optional<Lease> share(Supplier<Outgoing> probe, Duration limit) {
     return shared.open(probe, limit).map(connection -> new Lease(null, connection));
   }
 
@@ -154,46 +168,66 @@ final class Connections implements AutoCloseable {
           ? Optional.of(new Lease(permits, null))
           : Optional.empty();
     } catch (InterruptedException e) {
-      throw ConsulException.interrupted("the wait for a connection to " + address, e);
+      throw ClientError.interrupted("the wait for a connection to " + address, e);
     }
   }
 
   private void warn(String consequence) {
     String message = "all " + COMMON + " connections for long requests are in use: " + consequence;
-    onWarning.accept(
-        new ConsulException(
-            Kind.REFUSED, message + "; use HTTPS, where they share HTTP/2 connections", null));
+    settings.onWarning().accept(message + "; use HTTPS, where they share HTTP/2 connections");
   }
 
-  @Override
-  public void close() {
+  /// Ends all requests. The clock must be closed before, so that no further one starts.
+  void close() {
+    open.forEach(lease -> lease.cancellation.cancel());
+    pool.close();
     shared.close();
   }
 
   /// The right to have one request open. Close it after the request has ended.
   final class Lease implements AutoCloseable {
+    final Cancellation cancellation = new Cancellation();
     private final @Nullable Semaphore permits;
     private final SharedConnections.@Nullable Connection connection;
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile Runnable cancel = () -> {};
+    private volatile boolean isRevocable;
     private volatile boolean revoked;
 
     /// Exactly one argument is null.
     private Lease(@Nullable Semaphore permits, SharedConnections.@Nullable Connection connection) {
       this.permits = permits;
       this.connection = connection;
+      open.add(this);
     }
 
-    <T> CompletableFuture<HttpResponse<T>> send(HttpRequest request, BodyHandler<T> handler) {
-      return connection == null
-          ? http.get().sendAsync(request, handler)
-          : connection.send(request, handler);
+    Response send(Outgoing call) throws IOException {
+      HttpClient own = settings.ownHttp();
+      if (connection != null) {
+        return jdk.send(connection.client, HttpClient.Version.HTTP_2, call);
+      }
+      return own == null ? pool.send(call) : jdk.send(own, HttpClient.Version.HTTP_1_1, call);
     }
 
-    /// Lets presence take the connection of a watch, by an action that ends its request.
-    void allowRevocation(Runnable cancelRequest) {
+    /// Returns the source of a stream on this lease, whose closing ends both.
+    Response.Source reading(Response.Source stream) {
+      return new Response.Source() {
+        @Override
+        public void setReadTimeout(Duration timeout) throws IOException {
+          stream.setReadTimeout(timeout);
+        }
+
+        @Override
+        public void close() {
+          cancellation.cancel();
+          Lease.this.close();
+        }
+      };
+    }
+
+    /// Lets presence take the connection of a watch.
+    void allowRevocation() {
       if (connection == null) {
-        cancel = cancelRequest;
+        isRevocable = true;
         revocable.add(this);
       }
     }
@@ -217,7 +251,7 @@ final class Connections implements AutoCloseable {
     }
 
     /// Records that the request has failed.
-    void failed(ConsulException error) {
+    void failed(ClientError error) {
       if (connection != null) {
         connection.failed(error);
       }
@@ -225,7 +259,10 @@ final class Connections implements AutoCloseable {
 
     @Override
     public void close() {
-      revocable.remove(this);
+      open.remove(this);
+      if (isRevocable) {
+        revocable.remove(this);
+      }
       if (ended.compareAndSet(false, true)) {
         Optional.ofNullable(permits).ifPresent(Semaphore::release);
         Optional.ofNullable(connection).ifPresent(SharedConnections.Connection::release);
