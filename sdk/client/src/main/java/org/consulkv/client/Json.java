@@ -2,7 +2,9 @@ package org.consulkv.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +92,11 @@ final class Json {
 
   <T> List<T> list(Function<Json, T> convert) {
     List<?> items = value == null ? List.of() : as(List.class, "list");
-    return items.stream().map(Json::new).map(convert).toList();
+    List<T> converted = new ArrayList<>(items.size());
+    for (Object item : items) {
+      converted.add(convert.apply(new Json(item)));
+    }
+    return Collections.unmodifiableList(converted);
   }
 
   /// The names of an object, or the strings of an array.

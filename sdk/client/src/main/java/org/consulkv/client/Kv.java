@@ -162,7 +162,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
-    String target = path(key).replaceFirst("/kv/", "/kv-renew/");
+    String target = atEndpoint("kv-renew", path(key));
     return Answer.to(transport.requiring("expiring keys").vital().put(target)).json().isTrue();
   }
 
@@ -237,7 +237,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
-    String target = healthTarget("kv-health", path(key));
+    String target = atEndpoint("kv-health", path(key));
     Agents agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
     return Targets.put(agents, target, Json.write(binding.json())).json().isTrue();
   }
@@ -268,7 +268,7 @@ public final class Kv {
     Answer response =
         Answer.to(
             Targets.request(
-                withHealth().vital(), "PUT", healthTarget("kv-heartbeat", path(key)) + query));
+                withHealth().vital(), "PUT", atEndpoint("kv-heartbeat", path(key)) + query));
     if (response.status() == 404) {
       return false;
     }
@@ -288,7 +288,7 @@ public final class Kv {
   public Optional<KvHealth> health(String key) {
     return reads
         .requiring(KvBinding.FEATURE)
-        .get(healthTarget("kv-health", path(key)))
+        .get(atEndpoint("kv-health", path(key)))
         .list(KvHealth::of)
         .stream()
         .findFirst();
@@ -310,7 +310,7 @@ public final class Kv {
     return reads
         .requiring(KvBinding.FEATURE)
         .watch(
-            healthTarget("kv-health", path(key)),
+            atEndpoint("kv-health", path(key)),
             json -> json.list(KvHealth::of).stream().findFirst(),
             listener);
   }
@@ -327,7 +327,7 @@ public final class Kv {
   public List<KvHealth> listHealth(String prefix) {
     return reads
         .requiring(KvBinding.FEATURE)
-        .get(healthTarget("kv-health", prefixPath(prefix)) + "?recurse")
+        .get(atEndpoint("kv-health", prefixPath(prefix)) + "?recurse")
         .list(KvHealth::of);
   }
 
@@ -341,8 +341,9 @@ public final class Kv {
     return transport.requiring(KvBinding.FEATURE);
   }
 
-  static String healthTarget(String endpoint, String path) {
-    return path.replaceFirst("/kv/", "/" + endpoint + "/");
+  /// Replaces `kv` in the path of a key or a prefix.
+  static String atEndpoint(String endpoint, String path) {
+    return "/v1/" + endpoint + path.substring("/v1/kv".length());
   }
 
   /// Executes all operations atomically, or none if one of them fails.
@@ -539,11 +540,12 @@ public final class Kv {
   }
 
   static Optional<KvEntry> entry(Answer response) {
-    return response.list(KvEntry::new).stream().findFirst();
+    return first(Json.parse(response.listBody()));
   }
 
   static Optional<KvEntry> first(Json list) {
-    return entries(list).stream().findFirst();
+    List<KvEntry> entries = entries(list);
+    return entries.isEmpty() ? Optional.empty() : Optional.of(entries.getFirst());
   }
 
   static List<KvEntry> entries(Json list) {
@@ -561,8 +563,11 @@ public final class Kv {
 
   /// Agents and proxies normalize other paths, which would select other keys.
   static boolean fitsInUrl(String prefix) {
-    String path = "/" + prefix;
-    return !path.contains("//") && !(path + "/").contains("/./") && !(path + "/").contains("/../");
+    if (prefix.startsWith("/") || prefix.contains("//")) {
+      return false;
+    }
+    String parts = prefix.indexOf('.') < 0 ? "" : "/" + prefix + "/";
+    return !parts.contains("/./") && !parts.contains("/../");
   }
 
   private static void requireValid(String prefix) {

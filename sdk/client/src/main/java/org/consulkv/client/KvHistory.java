@@ -80,7 +80,7 @@ public final class KvHistory {
   }
 
   private Answer readChanges(String prefix, int limit) {
-    String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
+    String path = Kv.atEndpoint("kv-history", Kv.prefixPath(prefix));
     return reads.get(path + "?recurse&limit=" + limit);
   }
 

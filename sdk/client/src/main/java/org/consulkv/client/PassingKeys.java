@@ -147,7 +147,7 @@ public final class PassingKeys {
   private List<ListedInstance> mayServe(String prefix, List<ListedInstance> departed) {
     Set<String> withoutAgent =
         reads
-            .getSoon(Kv.healthTarget("kv-health", Kv.prefixPath(prefix)) + "?recurse")
+            .getSoon(Kv.atEndpoint("kv-health", Kv.prefixPath(prefix)) + "?recurse")
             .list(row -> row)
             .stream()
             .filter(row -> ListedInstance.onlyAgentFails(row.get("Checks")))

@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.protocol.agents.Agents;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
@@ -213,8 +212,6 @@ final class QueryWatch<T> implements Watch {
     Request query = Targets.request(transport, "GET", reads.consistency().apply(target));
     try {
       stale = !acceptCurrent(new Answer(cursor.send(query, WAIT)));
-    } catch (ClientError e) {
-      throw ConsulException.of(e);
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the watch", e);
     }

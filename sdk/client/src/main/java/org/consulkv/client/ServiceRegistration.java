@@ -193,11 +193,7 @@ final class ServiceRegistration implements Registration {
     }
     skipsHeartbeat = false;
     self.pause(options.ttl().dividedBy(3).minusNanos(System.nanoTime() - heartbeatNanos));
-    try {
-      presence.requireStable();
-    } catch (ClientError e) {
-      throw ConsulException.of(e);
-    }
+    presence.requireStable();
   }
 
   private void heartbeat() {

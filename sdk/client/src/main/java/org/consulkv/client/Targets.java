@@ -29,9 +29,16 @@ final class Targets {
     return Answer.to(request(agents, "PUT", target).body(body));
   }
 
-  /// Encodes a part of a path or a query; slashes remain.
+  /// Encodes a part of a path or a query; slashes remain. The names of the files in a
+  /// [StateDirectory] depend on the exact result.
   static String encode(String text) {
-    return URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("%2F", "/");
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c >= 0x80 || (!Character.isLetterOrDigit(c) && "/-_.".indexOf(c) < 0)) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("%2F", "/");
+      }
+    }
+    return text;
   }
 
   static String withQuery(String target, String parameters) {
