@@ -2,6 +2,8 @@
 module org.consulkv.protocol {
   exports org.consulkv.protocol.agents to
       org.consulkv.client;
+  exports org.consulkv.protocol.api to
+      org.consulkv.client;
   exports org.consulkv.protocol.http to
       org.consulkv.client;
   exports org.consulkv.protocol.json to

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.directory.Exclusions;
+import org.consulkv.protocol.api.KvPair;
 
 /// The files that a folder of keys makes.
 ///

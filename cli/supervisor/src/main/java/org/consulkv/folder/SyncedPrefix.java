@@ -17,6 +17,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.directory.ValueBudget;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
@@ -60,7 +62,7 @@ public record SyncedPrefix(
 
   /// Keeps only the selected keys of the response to a [#request].
   public static SyncedPrefix read(Response sent, String prefix, Predicate<KvPair> selected) {
-    try (Response response = KvPair.orExplained(sent)) {
+    try (Response response = KvCalls.orMissing(sent)) {
       String index = response.header("X-Consul-Index");
       if (index.isEmpty()) {
         throw new ClientError("the list of keys has no X-Consul-Index");

@@ -8,7 +8,6 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.guard.GuardedWrite.Entry;
 import org.consulkv.guard.GuardedWrite.Stored;
 import org.consulkv.process.CommandError;
@@ -31,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public final class Guard {
+  public static final String CAS_HINT =
+      "-modify-index must be the key's current ModifyIndex, which \"consul kv get -detailed KEY\""
+          + " shows.";
 
   /// Leaves room within the 1,024 bytes of a message in the history.
   private static final int MAX_REASON_BYTES = 900;
@@ -79,7 +81,7 @@ public final class Guard {
     Stored before = write.read(client);
     if (write instanceof GuardedWrite.OfKey single && single.isOutdated(before)) {
       throw new CommandError(
-          "Error! Did not write to " + write.path() + ": CAS failed", List.of(KvWrite.CAS_HINT));
+          "Error! Did not write to " + write.path() + ": CAS failed", List.of(CAS_HINT));
     }
     if (write instanceof GuardedWrite.OfFolder sync && isWritten(before) != sync.plan().isEmpty()) {
       throw conflict();

@@ -14,11 +14,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.folder.KvPair;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -61,7 +61,7 @@ public sealed interface GuardedWrite {
 
   private static Stored download(
       Request request, SortedSet<String> keys, Function<KvPair, byte[]> value) {
-    try (Response response = KvPair.orExplained(request.param("details", "").send())) {
+    try (Response response = KvCalls.read(request.param("details", ""))) {
       Map<String, Entry> pairs = new TreeMap<>();
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (keys.contains(pair.key())) {
@@ -117,7 +117,7 @@ public sealed interface GuardedWrite {
     /// returns the least index that the write can have had.
     @Override
     public OptionalLong apply(Transport client, Stored before) {
-      Request request = KvWrite.put(client.withTimeout(TIMEOUT), path, value, flags);
+      Request request = KvCalls.put(client.withTimeout(TIMEOUT), path, value, flags);
       if (!send(request, before, message)) {
         return OptionalLong.empty();
       }
@@ -144,12 +144,12 @@ public sealed interface GuardedWrite {
       Entry former = before.pairs().get(path);
       return former == null
           ? limited.delete(url())
-          : KvWrite.put(limited, path, former.value(), former.flags());
+          : KvCalls.put(limited, path, former.value(), former.flags());
     }
 
     private boolean send(Request request, Stored expected, String text) {
       request.paramIfGiven("message", text);
-      return KvWrite.send(request.param("cas", Long.toString(modifyIndex(expected))));
+      return KvCalls.write(request.param("cas", Long.toString(modifyIndex(expected))));
     }
 
     private long modifyIndex(Stored stored) {

@@ -7,7 +7,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.folder.KvPair;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -54,7 +55,7 @@ final class DeletionReport {
   }
 
   private void count() {
-    try (Response response = KvPair.orExplained(get("kv").param("keys", "").send())) {
+    try (Response response = KvCalls.read(get("kv").param("keys", ""))) {
       KvPair.elements(response).forEachRemaining(name -> add(JsonObject.textOf(name)));
       counted = !response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
     } catch (ClientError _) {

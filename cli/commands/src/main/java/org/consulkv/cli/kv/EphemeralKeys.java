@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvPair;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 

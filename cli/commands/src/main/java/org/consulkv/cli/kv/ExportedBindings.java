@@ -2,8 +2,8 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;

@@ -9,8 +9,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -51,9 +51,13 @@ final class ImportWriter {
       String ttl,
       @Nullable JsonObject binding) {
     JsonObject operation() {
-      JsonObject operation = KvWrite.operation(key, value.bytes().toArray(), flags, ttl);
+      JsonObject operation =
+          KvCalls.operation("set", key, value.bytes().toArray()).put("Flags", flags);
+      if (!ttl.isEmpty()) {
+        operation.put("TTL", ttl);
+      }
       if (binding != null) {
-        operation.object("KV").put("Binding", binding);
+        operation.put("Binding", binding);
       }
       return operation;
     }
@@ -66,7 +70,7 @@ final class ImportWriter {
     this.progress = progress;
     this.prefix = prefix;
     // The agent cleans a prefix such as "a//b" in a path, but not in a transaction.
-    this.batchKeys = keys > MAX_SINGLE_KEYS && KvWrite.fitsInPath(prefix) ? BATCH_KEYS : 1;
+    this.batchKeys = keys > MAX_SINGLE_KEYS && KvCalls.fitsInPath(prefix) ? BATCH_KEYS : 1;
   }
 
   /// Decodes an entry of an export.
@@ -86,7 +90,7 @@ final class ImportWriter {
     }
     String key = prefix.isEmpty() || prefix.endsWith("/") ? prefix + name : prefix + "/" + name;
     // An export may contain keys such as "/a", which only transactions can create.
-    boolean inPath = binding == null && (!KvWrite.fitsInPath(prefix) || KvWrite.fitsInPath(name));
+    boolean inPath = binding == null && (!KvCalls.fitsInPath(prefix) || KvCalls.fitsInPath(name));
     long flags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
     return new Entry(key, inPath, value, flags, JsonObject.textOf(entry.find("ttl")), binding);
   }
@@ -128,7 +132,7 @@ final class ImportWriter {
   /// one fails, or succeeds if only the transaction was too large.
   private boolean writeTogether() {
     List<JsonObject> operations = batch.stream().map(Entry::operation).toList();
-    try (Response response = KvWrite.transaction(client, operations).inSeries().send()) {
+    try (Response response = KvCalls.transaction(client, operations).inSeries().send()) {
       return response.status() == 200;
     } catch (ClientError e) {
       throw failure(batch.getFirst(), e);
@@ -139,11 +143,11 @@ final class ImportWriter {
     try {
       if (entry.inPath()) {
         Request request =
-            KvWrite.put(client, entry.key(), entry.value().bytes().toArray(), entry.flags())
+            KvCalls.put(client, entry.key(), entry.value().bytes().toArray(), entry.flags())
                 .inSeries();
         (entry.ttl().isEmpty() ? request : request.param("ttl", entry.ttl())).sendOk().close();
       } else {
-        KvWrite.transaction(client, List.of(entry.operation())).inSeries().sendOk().close();
+        KvCalls.transaction(client, List.of(entry.operation())).inSeries().sendOk().close();
       }
     } catch (ClientError e) {
       throw failure(entry, e);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvPair;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Response;

@@ -13,11 +13,11 @@ import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 
@@ -30,7 +30,7 @@ record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
   /// @param point in the history; empty for the present
   /// @param selected tests a name without the prefix
   static SyncedPrefix read(Client client, String prefix, String point, Predicate<String> selected) {
-    if (!KvWrite.fitsInPath(prefix)) {
+    if (!KvCalls.fitsInPath(prefix)) {
       throw new CommandError(
           "Error! The name must not start with a slash, or have a part that is empty, . or ..");
     }

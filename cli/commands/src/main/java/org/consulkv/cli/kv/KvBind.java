@@ -9,9 +9,9 @@ import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonError;
@@ -57,7 +57,7 @@ public final class KvBind extends ClientCommand {
     } else {
       return terminal.fail("Error! Missing -check, -http, -tcp, -grpc, -check-ttl or -check-file");
     }
-    if (!KvWrite.send(request)) {
+    if (!KvCalls.write(request)) {
       terminal.error("Error! No key exists at: " + key);
       KeyArgument.noteNeighbour(client, key, terminal);
       return ExitCode.FAILED;

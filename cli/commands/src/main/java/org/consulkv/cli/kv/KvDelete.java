@@ -10,11 +10,12 @@ import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.folder.KvPair;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.guard.Guard;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -98,7 +99,7 @@ public final class KvDelete extends ClientCommand {
     }
     if (keys.filtered() && keys.values().isEmpty()) {
       // Fails if the key is hidden, and not missing.
-      KvPair.orExplained(client.get("/v1/kv/" + PercentEncoding.key(key)).send()).close();
+      KvCalls.read(client.get("/v1/kv/" + PercentEncoding.key(key))).close();
     }
     if (cas.isOn()
         && keys.modifyIndexes().values().stream().anyMatch(at -> at != modifyIndex.number())) {
@@ -135,7 +136,7 @@ public final class KvDelete extends ClientCommand {
     // Without -stale, which might count the key that was just deleted.
     Request names =
         client.request("GET", "/v1/kv/" + PercentEncoding.key(folder)).param("keys", "");
-    try (Response response = KvPair.orExplained(names.send())) {
+    try (Response response = KvCalls.read(names)) {
       long count = 0;
       while (response.status() != KvPair.NOT_FOUND && response.nextElement() != null) {
         count++;
@@ -178,12 +179,12 @@ public final class KvDelete extends ClientCommand {
     if (cas.isOn()) {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }
-    return KvWrite.send(request) ? reportSuccess(key, terminal) : reportConflict(key, terminal);
+    return KvCalls.write(request) ? reportSuccess(key, terminal) : reportConflict(key, terminal);
   }
 
   private static int reportConflict(String key, Terminal terminal) {
     terminal.error("Error! Did not delete key " + key + ": CAS failed");
-    terminal.hint(KvWrite.CAS_HINT);
+    terminal.hint(Guard.CAS_HINT);
     return ExitCode.FAILED;
   }
 

@@ -16,9 +16,10 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvPair;
 import org.consulkv.folder.LineDiff;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -97,7 +98,7 @@ public final class KvDiff extends ClientCommand {
   private Response read(Client client, String key, String point) {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
     request.paramIf(recurse.isOn(), "recurse", "");
-    return Download.of(KvPair.orExplained(request.send()));
+    return Download.of(KvCalls.read(request));
   }
 
   private static void print(JsonObject difference, Terminal terminal) {

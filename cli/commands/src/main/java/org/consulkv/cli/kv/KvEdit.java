@@ -15,11 +15,11 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvPair;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -52,7 +52,7 @@ public final class KvEdit extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    if (!KvWrite.fitsInPath(key)) {
+    if (!KvCalls.fitsInPath(key)) {
       return terminal.fail(
           "Error! A key with //, /./ or /../ cannot be edited; use \"consul kv import\"");
     }
@@ -96,7 +96,7 @@ public final class KvEdit extends ClientCommand {
 
   private static @Nullable KvPair read(Client client, String key) {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("details", "");
-    try (Response response = KvPair.orExplained(request.send())) {
+    try (Response response = KvCalls.read(request)) {
       return KvPair.next(response);
     }
   }
@@ -105,12 +105,12 @@ public final class KvEdit extends ClientCommand {
   private static void write(Client client, String key, byte[] value, long index) {
     KvPair current = read(client, key);
     Request request =
-        KvWrite.put(client, key, value, current == null ? 0 : current.flags())
+        KvCalls.put(client, key, value, current == null ? 0 : current.flags())
             .param("cas", Long.toUnsignedString(index));
     if (current != null && !current.ttl().isEmpty()) {
       request.param("ttl", current.ttl());
     }
-    if ((current == null ? 0 : current.modifyIndex()) != index || !KvWrite.send(request)) {
+    if ((current == null ? 0 : current.modifyIndex()) != index || !KvCalls.write(request)) {
       throw new CommandError(
           "Error! Did not write to "
               + Quoting.printable(key)

@@ -24,9 +24,10 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.snapshot.SnapshotFile;
 import org.consulkv.cli.snapshot.StateReader;
 import org.consulkv.cli.snapshot.StateReader.SavedKey;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
@@ -81,7 +82,7 @@ public final class KvExport extends ClientCommand {
             .param("details", "");
     try (Progress progress = terminal.progress()) {
       progress.step("Downloading");
-      try (Response response = Download.of(KvPair.orExplained(request.send()));
+      try (Response response = Download.of(KvCalls.read(request));
           var bindings = new ExportedBindings(client, prefix)) {
         if (!partial.isOn() && mayBePartial(client, prefix)) {
           throw new CommandError(

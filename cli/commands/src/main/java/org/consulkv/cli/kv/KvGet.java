@@ -10,8 +10,9 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -144,7 +145,7 @@ public final class KvGet extends ClientCommand {
 
   private Response send(Request request, Terminal terminal) {
 
-    Response response = KvPair.orExplained(request.send());
+    Response response = KvCalls.read(request);
     String cursor = response.header("X-Consul-Next-Cursor");
     if (!cursor.isEmpty()) {
       terminal.error("More results: -cursor=" + cursor);
@@ -162,7 +163,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printTtl(Client client, Request request, String key, Terminal terminal) {
-    Response response = KvPair.orExplained(request.param("details", "").send());
+    Response response = KvCalls.read(request.param("details", ""));
     if (response.status() == KvPair.NOT_FOUND) {
       return missing(client, key, terminal);
     }

@@ -17,8 +17,9 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.health.HealthText;
 import org.consulkv.cli.health.Severity;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.NodeNames;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -73,7 +74,7 @@ public final class KvHealth extends ClientCommand {
   /// Requests the health of all keys under a prefix. The status is 200 or 404.
   static Response list(Client client, String prefix) {
     Request request = client.get("/v1/kv-health/" + PercentEncoding.key(prefix));
-    return Download.of(KvPair.orExplained(request.param("recurse", "").send()));
+    return Download.of(KvCalls.read(request.param("recurse", "")));
   }
 
   /// Describes the first check that has the key's status, on one line. An inherited check can only

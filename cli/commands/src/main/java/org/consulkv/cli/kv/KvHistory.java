@@ -14,8 +14,9 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -59,7 +60,7 @@ public final class KvHistory extends ClientCommand {
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key));
     request.paramIf(limit.isSet(), "limit", limit.text());
     request.paramIf(recurse.isOn(), "recurse", "");
-    Response response = KvPair.orExplained(request.send());
+    Response response = KvCalls.read(request);
     if (response.status() == KvPair.NOT_FOUND) {
       terminal.error("Error! No history exists for: " + key);
       terminal.hint("For a folder, add -recurse before its name. \"consul kv ls\" lists the keys.");

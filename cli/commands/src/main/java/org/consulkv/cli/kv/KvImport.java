@@ -19,10 +19,10 @@ import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.folder.KeyFiles;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
@@ -154,7 +154,7 @@ public final class KvImport extends ClientCommand {
       }
       boolean hasChecks = bindings.of(entry) != null;
       hasExtensions |= hasChecks || !JsonObject.textOf(entry.find("ttl")).isEmpty();
-      if (hasChecks && !KvWrite.fitsInPath(prefix.text())) {
+      if (hasChecks && !KvCalls.fitsInPath(prefix.text())) {
         // Keys with checks are written by transactions, for which the agent cleans no path.
         throw new CommandError(
             "Error! -prefix must not start with a slash, or have a part that is empty, . or ..");

@@ -12,8 +12,9 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -52,7 +53,7 @@ public final class KvLs extends ClientCommand {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "");
     request.paramIf(depth.isSet(), "depth", depth.text());
     request.paramIf(passing.isOn(), "passing", "");
-    try (Response response = Download.of(KvPair.orExplained(request.send()))) {
+    try (Response response = Download.of(KvCalls.read(request))) {
       Iterator<Object> names = KvPair.elements(response);
       if (format.printed(names, terminal)) {
         return ExitCode.OK;

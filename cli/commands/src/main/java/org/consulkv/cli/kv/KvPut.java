@@ -13,11 +13,12 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.folder.KvWrite;
+import org.consulkv.guard.Guard;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
@@ -124,7 +125,7 @@ public final class KvPut extends ClientCommand {
     if ((acquire.isOn() || release.isOn()) && session.text().isEmpty()) {
       return terminal.fail("Error! Missing -session (required with -acquire and -release)");
     }
-    Request request = binding.addTo(KvWrite.put(client, key, value, keyFlags.number()));
+    Request request = binding.addTo(KvCalls.put(client, key, value, keyFlags.number()));
     request.paramIf(ttl.isSet(), "ttl", ttl.text());
     request.paramIf(message.isSet(), "message", message.text());
     int status = send(request, key, terminal);
@@ -148,7 +149,7 @@ public final class KvPut extends ClientCommand {
     if (binding.isSet()) {
       return terminal.fail("Error! -guard cannot be combined with options for the key's checks");
     }
-    if (!KvWrite.fitsInPath(key)) {
+    if (!KvCalls.fitsInPath(key)) {
       return terminal.fail(
           "Error! KEY must not start with a slash, or have a part that is empty, . or ..");
     }
@@ -228,7 +229,7 @@ public final class KvPut extends ClientCommand {
 
   private int checkAndSet(Request request, String key, Terminal terminal) {
     long index = modifyIndex.number();
-    if (KvWrite.send(request.param("cas", Long.toUnsignedString(index)))) {
+    if (KvCalls.write(request.param("cas", Long.toUnsignedString(index)))) {
       return reportSuccess(key, terminal);
     }
     terminal.error(
@@ -238,7 +239,7 @@ public final class KvPut extends ClientCommand {
                 ? ": CAS performed with index=0 and key already exists."
                 : ": CAS failed"));
     if (index != 0 || !modifyIndex.isSet()) {
-      terminal.hint(KvWrite.CAS_HINT);
+      terminal.hint(Guard.CAS_HINT);
     }
     return ExitCode.FAILED;
   }
@@ -260,7 +261,7 @@ public final class KvPut extends ClientCommand {
   }
 
   private static int lock(Request request, String verb, String key, Terminal terminal) {
-    if (!KvWrite.send(request)) {
+    if (!KvCalls.write(request)) {
       return terminal.fail("Error! Did not " + verb + " lock");
     }
     terminal.print("Success! Lock " + verb + "d on: " + key);

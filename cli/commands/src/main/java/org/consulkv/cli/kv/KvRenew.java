@@ -7,9 +7,9 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 
@@ -39,7 +39,7 @@ public final class KvRenew extends ClientCommand {
     String key = KeyArgument.required(arguments, false);
     Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
     request.paramIf(ttl.isSet(), "ttl", ttl.text());
-    if (!KvWrite.send(request)) {
+    if (!KvCalls.write(request)) {
       throw new CommandError(
           "Error! Did not renew " + key + ": it does not exist or has no TTL",
           List.of("To give a key a TTL, write it with \"consul kv put -ttl=30s KEY VALUE\"."));

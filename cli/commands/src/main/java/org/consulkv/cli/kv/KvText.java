@@ -2,7 +2,7 @@ package org.consulkv.cli.kv;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import org.consulkv.folder.KvPair;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Formats entries of the key-value store. Values are printed unchanged or in Base64.

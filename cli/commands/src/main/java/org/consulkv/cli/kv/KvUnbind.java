@@ -6,8 +6,8 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.folder.KvWrite;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.PercentEncoding;
 
 /// `consul kv unbind`.
@@ -31,7 +31,7 @@ public final class KvUnbind extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    if (!KvWrite.send(client.delete("/v1/kv-health/" + PercentEncoding.key(key)))) {
+    if (!KvCalls.write(client.delete("/v1/kv-health/" + PercentEncoding.key(key)))) {
       terminal.error("Error! No key exists at: " + key);
       KeyArgument.noteNeighbour(client, key, terminal);
       return ExitCode.FAILED;

@@ -3,8 +3,9 @@ package org.consulkv.cli.kv;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.folder.KvPair;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -18,7 +19,7 @@ final class LastChange {
   static long index(Client client, String key, boolean recurse) {
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key)).param("limit", "1");
     request.paramIf(recurse, "recurse", "");
-    try (Response response = KvPair.orExplained(request.send())) {
+    try (Response response = KvCalls.read(request)) {
       // A version without a time is older than the history.
       if (response.status() != KvPair.NOT_FOUND
           && response.nextElement() instanceof JsonObject version
@@ -35,7 +36,7 @@ final class LastChange {
   static long index(Client client, String folder, Predicate<String> selected) {
     Request request =
         client.get("/v1/kv-history/" + PercentEncoding.key(folder)).param("recurse", "");
-    try (Response response = KvPair.orExplained(request.send())) {
+    try (Response response = KvCalls.read(request)) {
       for (var versions = KvPair.elements(response); versions.hasNext(); ) {
         if (versions.next() instanceof JsonObject version
             && !version.text("Time").isEmpty()

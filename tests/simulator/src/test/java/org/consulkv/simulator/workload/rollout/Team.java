@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.folder.KvWrite;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.simulator.cluster.AgentProcess;
@@ -162,7 +162,8 @@ final class Team {
   }
 
   private static JsonObject set(String name, byte[] value, long flags) {
-    return KvWrite.operation(Settings.PREFIX + name, value, flags, "");
+    JsonObject set = KvCalls.operation("set", Settings.PREFIX + name, value);
+    return new JsonObject().put("KV", set.put("Flags", flags));
   }
 
   private void rollBack() {

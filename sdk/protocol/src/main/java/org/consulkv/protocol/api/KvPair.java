@@ -1,4 +1,4 @@
-package org.consulkv.folder;
+package org.consulkv.protocol.api;
 
 import java.util.Base64;
 import java.util.Iterator;
@@ -26,7 +26,6 @@ public record KvPair(
     @Nullable JsonObject health) {
 
   public static final int NOT_FOUND = 404;
-  private static final int OK = 200;
 
   /// The decoded value.
   public byte[] value() {
@@ -58,9 +57,12 @@ public record KvPair(
 
   /// Reads the next entry of a response with the status 200 or 404; null after the last one.
   public static @Nullable KvPair next(Response response) {
-    if (response.status() == NOT_FOUND || !(response.nextElement() instanceof JsonObject entry)) {
-      return null;
-    }
+    return response.status() != NOT_FOUND && response.nextElement() instanceof JsonObject entry
+        ? of(entry)
+        : null;
+  }
+
+  public static KvPair of(JsonObject entry) {
     return new KvPair(
         entry.text("Key"),
         entry.text("Value"),
@@ -71,14 +73,5 @@ public record KvPair(
         entry.number("ModifyIndex"),
         entry.text("TTL"),
         entry.get("Health") instanceof JsonObject health ? health : null);
-  }
-
-  /// Accepts the statuses 200 and 404. The error for any other includes the agent's explanation.
-  public static Response orExplained(Response response) {
-    response.expect(OK, NOT_FOUND);
-    if (response.status() == NOT_FOUND) {
-      response.close();
-    }
-    return response;
   }
 }

@@ -1,0 +1,27 @@
+package org.consulkv.protocol.api;
+
+import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
+
+/// Requests about sessions.
+public final class SessionCalls {
+  private SessionCalls() {}
+
+  public static Request create(Transport agent, JsonObject session) {
+    return agent.put("/v1/session/create").jsonBody(session);
+  }
+
+  public static Request renew(Transport agent, String id) {
+    return agent.put("/v1/session/renew/" + PercentEncoding.segment(id)).repeatable();
+  }
+
+  public static Request destroy(Transport agent, String id) {
+    return agent.put("/v1/session/destroy/" + PercentEncoding.segment(id));
+  }
+
+  public static Request list(Transport agent) {
+    return agent.get("/v1/session/list");
+  }
+}
