@@ -29,6 +29,14 @@ class HttpSettingsTest {
   }
 
   @Test
+  void announcesItsIdleTimeout() throws IOException {
+    try (RunningApi api = new RunningApi("http_config { idle_timeout = \"2m\" }");
+        RawClient client = api.client()) {
+      assertThat(client.get("/v1/kv/a").answer().header("Keep-Alive")).isEqualTo("timeout=120");
+    }
+  }
+
+  @Test
   @IntegrationTier
   void countsAWaitingQueryNeitherAsIdleNorAsReading() throws IOException {
     try (RunningApi api =

@@ -95,7 +95,7 @@ public final class HttpListener implements AutoCloseable {
     this.config = config;
     this.application = application;
     this.transport = transport;
-    encoder = new ResponseEncoder(config.responseHeaders());
+    encoder = new ResponseEncoder(config.responseHeaders(), config.timeouts().idle());
     maxConnectionsPerClient = config.maxConnectionsPerClient();
     // One loop per processor is half of Netty's default: more only compete for the processors.
     loops = transport.loops("http", config.loops());

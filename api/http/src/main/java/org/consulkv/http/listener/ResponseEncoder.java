@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.FastThreadLocal;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -45,9 +46,13 @@ final class ResponseEncoder {
   private final byte[] configuredHeaders;
 
   /// @param responseHeaders added to every response to a well-formed request
-  ResponseEncoder(Map<String, String> responseHeaders) {
+  /// @param idleTimeout zero for none. Clients learn it, so that they retire a connection in time.
+  ResponseEncoder(Map<String, String> responseHeaders, Duration idleTimeout) {
     HeaderLines lines = new HeaderLines(128);
     responseHeaders.forEach(lines::line);
+    if (idleTimeout.isPositive()) {
+      lines.line("Keep-Alive", "timeout=" + idleTimeout.toSeconds());
+    }
     configuredHeaders = Arrays.copyOf(lines.bytes(), lines.length());
   }
 
