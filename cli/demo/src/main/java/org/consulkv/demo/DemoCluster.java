@@ -14,6 +14,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.demo.Topology.Node;
 import org.consulkv.demo.Topology.Role;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.HealthCalls;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -69,19 +71,22 @@ public final class DemoCluster {
   }
 
   private boolean writeKeys() {
-    put(agent.put("/v1/kv/app/color"), "blue");
-    put(agent.put("/v1/kv/app/max-connections"), "100");
-    put(agent.put("/v1/kv/" + DemoSettings.PREFIX + DemoSettings.WORKERS), "4");
+    put("app/color", "blue");
+    put("app/max-connections", "100");
+    put(DemoSettings.PREFIX + DemoSettings.WORKERS, "4");
     for (Node web : supervisor.nodes(Role.WEB)) {
       String check = Registrant.checkId(web.name());
-      Request backend = agent.put("/v1/kv/backends/" + web.name()).param("check", check);
-      put(backend, Topology.HOST + ":" + web.port());
+      byte[] address = (Topology.HOST + ":" + web.port()).getBytes(UTF_8);
+      KvCalls.put(agent, "backends/" + web.name(), address, 0)
+          .param("check", check)
+          .sendOk()
+          .close();
     }
     return true;
   }
 
-  private static void put(Request request, String value) {
-    request.body(value.getBytes(UTF_8)).sendOk().close();
+  private void put(String key, String value) {
+    KvCalls.put(agent, key, value.getBytes(UTF_8), 0).sendOk().close();
   }
 
   /// @param inCluster whether it must also have its place in the cluster, besides answering
@@ -108,14 +113,14 @@ public final class DemoCluster {
 
   /// The client agent can fail over only to servers that gossip has reported as alive.
   private boolean isAliveForClient(Node server) {
-    return JsonObject.objectsOf(agent.get("/v1/agent/members").sendOk().json()).stream()
+    return agent.get("/v1/agent/members").sendOk().objects().stream()
         .anyMatch(it -> it.text("Name").equals(server.name()) && it.number("Status") == 1);
   }
 
   /// Ignores other checks, such as maintenance mode, which a restart does not end.
   private boolean passesOwnChecks(Node web) {
     String own = Registrant.checkId(web.name());
-    return JsonObject.objectsOf(agent.get("/v1/health/checks/web").sendOk().json()).stream()
+    return agent.get("/v1/health/checks/web").sendOk().objects().stream()
         .filter(check -> check.text("CheckID").matches(own + "(:http)?"))
         .map(check -> check.text("Status"))
         .toList()
@@ -123,8 +128,8 @@ public final class DemoCluster {
   }
 
   private List<Integer> healthyPorts() {
-    Request query = agent.get("/v1/health/service/web").param("passing", "").param("stale", "");
-    return JsonObject.objectsOf(query.sendOk().json()).stream()
+    Request query = HealthCalls.service(agent, "web").param("passing", "").param("stale", "");
+    return query.sendOk().objects().stream()
         .map(entry -> (int) entry.object("Service").number("Port"))
         .sorted()
         .toList();
@@ -185,8 +190,7 @@ public final class DemoCluster {
   }
 
   private String effectOnWrites(Traffic.Fault fault) throws InterruptedException {
-    Traffic writes =
-        Traffic.measure(agent.clock(), n -> put(agent.put("/v1/kv/demo/writes"), "" + n), fault);
+    Traffic writes = Traffic.measure(agent.clock(), n -> put("demo/writes", "" + n), fault);
     if (!writes.hasRecovered()) {
       return "Writes fail: " + writes.lastError();
     }

@@ -15,6 +15,7 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.directory.Exclusions;
 import org.consulkv.directory.RelativeNames;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.TimelineHeader;
@@ -159,7 +160,7 @@ public final class FolderWatch {
       cursor.reset();
     }
     isReadable = false;
-    Response response = cursor.send(TimelineHeader.ask(SyncedPrefix.request(client, prefix)), WAIT);
+    Response response = cursor.send(TimelineHeader.ask(KvCalls.list(client, prefix)), WAIT);
     String named = TimelineHeader.of(response);
     SyncedPrefix keys = SyncedPrefix.read(response, prefix);
     if (keys.filtered()) {
@@ -210,7 +211,7 @@ public final class FolderWatch {
   /// @throws CommandError if the keys at that index are not those of the version
   public Keys former(Revision revision) {
     Response response =
-        SyncedPrefix.request(client, prefix).param("at", Long.toString(revision.index())).send();
+        KvCalls.list(client, prefix).param("at", Long.toString(revision.index())).send();
     SortedMap<String, byte[]> files =
         KeyFiles.of(SyncedPrefix.read(response, prefix), exclusions).values();
     if (!version(files).equals(revision.version())) {

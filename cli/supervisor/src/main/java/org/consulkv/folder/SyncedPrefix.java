@@ -21,7 +21,6 @@ import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -43,11 +42,7 @@ public record SyncedPrefix(
   private static final int TOO_LARGE = 413;
 
   public static SyncedPrefix read(Transport client, String prefix) {
-    return read(request(client, prefix).send(), prefix);
-  }
-
-  public static Request request(Transport client, String prefix) {
-    return client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
+    return read(KvCalls.list(client, prefix).send(), prefix);
   }
 
   /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories,
@@ -60,7 +55,7 @@ public record SyncedPrefix(
             (!pair.key().endsWith("/") || !pair.base64().isEmpty()) && !KeyFiles.isContender(pair));
   }
 
-  /// Keeps only the selected keys of the response to a [#request].
+  /// Keeps only the selected keys of the response to a [KvCalls#list].
   public static SyncedPrefix read(Response sent, String prefix, Predicate<KvPair> selected) {
     try (Response response = KvCalls.orMissing(sent)) {
       String index = response.header("X-Consul-Index");
@@ -127,8 +122,7 @@ public record SyncedPrefix(
       String message,
       boolean breaksLocks,
       Function<Request, Response> sender) {
-    Request request =
-        client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
+    Request request = KvCalls.sync(client, prefix).param("cas", expectedIndex);
     request.paramIfGiven("message", message);
     request.paramIf(breaksLocks, "break-locks", "");
     try (Response response = sender.apply(withBody(request, plan))) {

@@ -20,9 +20,9 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.folder.RetryKey;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.Retries;
@@ -283,17 +283,12 @@ final class GuardedServices {
 
   /// Returns no limit if the token may not list the folder.
   private long folderIndex(String prefix) {
-    try (Response response =
-        client
-            .get("/v1/kv/" + PercentEncoding.key(prefix))
-            .param("keys", "")
-            .param("separator", "/")
-            .send()) {
+    try (Response response = KvCalls.keys(client, prefix).param("separator", "/").send()) {
       if (response.status() == FORBIDDEN) {
         return UNKNOWN_INDEX;
       }
       response.expect(200, 404);
-      return Response.parseIndex(response.header("X-Consul-Index"));
+      return response.index();
     }
   }
 

@@ -20,7 +20,6 @@ import org.consulkv.process.CommandError;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -76,7 +75,7 @@ public sealed interface GuardedWrite {
                   isBound));
         }
       }
-      return new Stored(Response.parseIndex(response.header("X-Consul-Index")), pairs);
+      return new Stored(response.index(), pairs);
     }
   }
 
@@ -96,11 +95,7 @@ public sealed interface GuardedWrite {
 
     @Override
     public Stored read(Transport client) {
-      return download(client.withTimeout(TIMEOUT).get(url()), keys(), KvPair::value);
-    }
-
-    private String url() {
-      return "/v1/kv/" + PercentEncoding.key(path);
+      return download(KvCalls.get(client.withTimeout(TIMEOUT), path), keys(), KvPair::value);
     }
 
     @Override
@@ -143,7 +138,7 @@ public sealed interface GuardedWrite {
       Transport limited = client.withTimeout(TIMEOUT);
       Entry former = before.pairs().get(path);
       return former == null
-          ? limited.delete(url())
+          ? KvCalls.delete(limited, path)
           : KvCalls.put(limited, path, former.value(), former.flags());
     }
 
@@ -198,8 +193,7 @@ public sealed interface GuardedWrite {
 
     @Override
     public Stored read(Transport client) {
-      return download(
-          SyncedPrefix.request(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
+      return download(KvCalls.list(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
     }
 
     /// The plan may fill most of the heap, so the guard holds no further copy of a value.

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -64,7 +64,7 @@ final class ManualUndo implements AutoCloseable {
 
   /// Returns empty if there is no history, or the token may not use it.
   private static OptionalLong pointInHistory(Transport client, String path, boolean isFolder) {
-    Request preview = client.get("/v1/kv-rollback/" + PercentEncoding.key(path)).param("at", "now");
+    Request preview = KvCalls.rollback(client, path, "now", true);
     preview.paramIf(isFolder, "recurse", "");
     try (Response response = preview.send()) {
       return response.status() == 200

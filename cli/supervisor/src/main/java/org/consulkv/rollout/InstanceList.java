@@ -3,7 +3,7 @@ package org.consulkv.rollout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.HealthCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.TimelineHeader;
@@ -46,10 +46,7 @@ public record InstanceList(List<Instance> instances, boolean isFiltered, String 
   /// during an outage, and that time would count as baked.
   private static Request request(Transport client, String service) {
     return TimelineHeader.ask(
-        client
-            .withTimeout(TIMEOUT)
-            .get("/v1/health/service/" + PercentEncoding.segment(service))
-            .param("leader", ""));
+        HealthCalls.service(client.withTimeout(TIMEOUT), service).param("leader", ""));
   }
 
   private static InstanceList of(Response response) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consulkv.protocol.json.JsonError;
@@ -169,31 +170,17 @@ public record Publication(
 
   /// @param newer null if it takes part in the rollout again
   public Publication stopping(@Nullable Stop newer) {
-    return withObstacles(newer, fault);
+    return with(copy -> copy.stop = newer);
   }
 
   /// @param reason empty if the fault is over
   public Publication faulting(String reason) {
-    return withObstacles(stop, shortened(reason));
+    return with(copy -> copy.fault = shortened(reason));
   }
 
   /// @param newer empty if it claims no turn
   public Publication claiming(String newer) {
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        loaded,
-        wave,
-        refusal,
-        stop,
-        proven,
-        alsoRefused,
-        fault,
-        cluster,
-        isHarmed,
-        newer);
+    return with(copy -> copy.claim = newer);
   }
 
   /// Returns it as it counts in a cluster: the indexes of another one are 0, and versions stay.
@@ -220,105 +207,84 @@ public record Publication(
 
   private Publication withRevisions(
       UnaryOperator<Revision> moved, @Nullable Stop newStop, String newCluster) {
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        moved.apply(loaded),
-        wave,
-        refusal == null
-            ? null
-            : new Refusal(moved.apply(refusal.revision()), refusal.wave(), refusal.reason()),
-        newStop,
-        proven == null ? null : moved.apply(proven),
-        alsoRefused.stream().map(moved).toList(),
-        fault,
-        newCluster,
-        isHarmed,
-        claim);
+    var copy = new Copy();
+    copy.loaded = moved.apply(loaded);
+    if (refusal != null) {
+      copy.refusal = new Refusal(moved.apply(refusal.revision()), refusal.wave(), refusal.reason());
+    }
+    copy.stop = newStop;
+    copy.proven = proven == null ? null : moved.apply(proven);
+    copy.alsoRefused = alsoRefused.stream().map(moved).toList();
+    copy.cluster = newCluster;
+    return copy.build();
   }
 
   private Publication running(Revision revision, int inWave, @Nullable Revision good) {
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        revision,
-        inWave,
-        refusal,
-        stop,
-        good,
-        alsoRefused,
-        fault,
-        cluster,
-        isHarmed,
-        claim);
+    var copy = new Copy();
+    copy.loaded = revision;
+    copy.wave = inWave;
+    copy.proven = good;
+    return copy.build();
   }
 
   /// @param harm whether it has yet to pass again after a version that it has loaded in a wave
   public Publication withHarm(boolean harm) {
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        loaded,
-        wave,
-        refusal,
-        stop,
-        proven,
-        alsoRefused,
-        fault,
-        cluster,
-        harm,
-        claim);
+    return with(copy -> copy.isHarmed = harm);
   }
 
-  private Publication withObstacles(@Nullable Stop newStop, String newFault) {
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        loaded,
-        wave,
-        refusal,
-        newStop,
-        proven,
-        alsoRefused,
-        newFault,
-        cluster,
-        isHarmed,
-        claim);
+  private Publication with(Consumer<Copy> change) {
+    var copy = new Copy();
+    change.accept(copy);
+    return copy.build();
+  }
+
+  /// The components that change, initially those of this publication.
+  ///
+  /// Threading: confined to one thread.
+  private final class Copy {
+    Revision loaded = loaded();
+    int wave = wave();
+    @Nullable Refusal refusal = refusal();
+    @Nullable Stop stop = stop();
+    @Nullable Revision proven = proven();
+    List<Revision> alsoRefused = alsoRefused();
+    String fault = fault();
+    String cluster = cluster();
+    boolean isHarmed = isHarmed();
+    String claim = claim();
+
+    Publication build() {
+      return new Publication(
+          prefix,
+          otherPrefixes,
+          process,
+          takesTurns,
+          loaded,
+          wave,
+          refusal,
+          stop,
+          proven,
+          alsoRefused,
+          fault,
+          cluster,
+          isHarmed,
+          claim);
+    }
   }
 
   /// Keeps the latest refusal of each version, for the latest versions.
   private Publication withRefusals(@Nullable Refusal latest, Stream<Revision> others) {
     Set<String> versions = new HashSet<>();
-    List<Revision> kept =
+    var copy = new Copy();
+    copy.refusal = latest;
+    copy.alsoRefused =
         others
             .filter(it -> latest == null || !latest.revision().covers(it))
             .sorted(Comparator.comparingLong(Revision::index).reversed())
             .filter(it -> versions.add(it.version()))
             .limit(MAX_ALSO_REFUSED)
             .toList();
-    return new Publication(
-        prefix,
-        otherPrefixes,
-        process,
-        takesTurns,
-        loaded,
-        wave,
-        latest,
-        stop,
-        proven,
-        kept,
-        fault,
-        cluster,
-        isHarmed,
-        claim);
+    return copy.build();
   }
 
   public String toNotes() {

@@ -3,9 +3,9 @@ package org.consulkv.supervisor;
 import java.time.Duration;
 import org.consulkv.folder.FolderWatch;
 import org.consulkv.process.Output;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.Retries;
@@ -47,8 +47,8 @@ final class FolderSecret {
   ///
   /// @throws ClientError if the request fails otherwise
   FolderWatch.Keys applyTo(FolderWatch.Keys keys) {
-    try (Response response = client.put("/v1/kv-secret/" + PercentEncoding.key(prefix)).send()) {
-      response.expect(200, 404); // Consul lacks the route
+    try (Response response = KvCalls.orMissing(KvCalls.secret(client, prefix).send())) {
+      // Consul lacks the route.
       names =
           response.status() == 200
               ? new VersionNames(response.text().strip().replace("\"", ""))

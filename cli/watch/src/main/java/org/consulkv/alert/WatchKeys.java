@@ -2,9 +2,10 @@ package org.consulkv.alert;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import org.consulkv.base.text.WatchKeyNames;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -64,7 +65,7 @@ public record WatchKeys(Transport transport, String name) {
   }
 
   private Request request(String method, String key) {
-    return request(transport, method, "/v1/kv/" + prefix(name) + key);
+    return request(transport, method, KvCalls.path(prefix(name) + key));
   }
 
   /// Returns false if the key is missing, or a transaction is rolled back.
@@ -83,12 +84,11 @@ public record WatchKeys(Transport transport, String name) {
   /// Returns after a change, or after the wait.
   public Content await(long index, Duration wait) {
     return read(
-        blocking(transport, "/v1/kv/" + prefix(name), BlockingQuery.afterIndex(index, wait)));
+        blocking(transport, KvCalls.path(prefix(name)), BlockingQuery.afterIndex(index, wait)));
   }
 
   private Content read(Request request) {
-    try (Response response = request.param("recurse", "").send()) {
-      response.expect(200, 404);
+    try (Response response = KvCalls.read(request.param("recurse", ""))) {
       JsonObject entries = new JsonObject();
       if (response.status() == 200) {
         response.objects().forEach(entry -> entries.put(entry.text("Key"), entry));
@@ -106,7 +106,7 @@ public record WatchKeys(Transport transport, String name) {
   }
 
   private static String value(JsonObject entry) {
-    return new String(Base64.getDecoder().decode(entry.text("Value")), StandardCharsets.UTF_8);
+    return new String(KvPair.of(entry).value(), StandardCharsets.UTF_8);
   }
 
   /// Takes the lock, unless another agent was faster.
@@ -119,7 +119,7 @@ public record WatchKeys(Transport transport, String name) {
 
   /// Also has priority under overload.
   void renewLock() {
-    var _ = send(request(transport, "PUT", "/v1/kv-renew/" + prefix(name) + "lock"));
+    var _ = send(KvCalls.renew(transport.withTimeout(TIMEOUT), prefix(name) + "lock"));
   }
 
   void unlock(long lockIndex) {
@@ -128,19 +128,11 @@ public record WatchKeys(Transport transport, String name) {
 
   /// Returns false, and writes nothing, if the lock has another index by now.
   boolean write(AlertProgress position, long lockIndex) {
-    String value =
-        Base64.getEncoder().encodeToString(position.json().getBytes(StandardCharsets.UTF_8));
-    List<JsonObject> steps =
-        List.of(
-            step("check-index", "lock").put("Index", lockIndex),
-            step("set", "position").put("Value", value));
-    return send(
-        request(transport, "PUT", "/v1/txn")
-            .jsonBody(steps.stream().map(it -> new JsonObject().put("KV", it)).toList()));
-  }
-
-  private JsonObject step(String verb, String key) {
-    return new JsonObject().put("Verb", verb).put("Key", prefix(name) + key);
+    byte[] value = position.json().getBytes(StandardCharsets.UTF_8);
+    JsonObject check =
+        KvCalls.operation("check-index", prefix(name) + "lock").put("Index", lockIndex);
+    JsonObject set = KvCalls.operation("set", prefix(name) + "position", value);
+    return send(KvCalls.transaction(transport.withTimeout(TIMEOUT), List.of(check, set)));
   }
 
   public void requestTest(long id) {

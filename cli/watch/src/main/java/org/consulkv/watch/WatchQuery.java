@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -45,8 +46,8 @@ public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
 
   private static String path(WatchSpec spec) {
     return switch (spec.type()) {
-      case "key" -> "/v1/kv/" + PercentEncoding.key(required(spec.key(), "key"));
-      case "keyprefix" -> "/v1/kv/" + PercentEncoding.key(required(spec.prefix(), "prefix"));
+      case "key" -> KvCalls.path(required(spec.key(), "key"));
+      case "keyprefix" -> KvCalls.path(required(spec.prefix(), "prefix"));
       case "services" -> "/v1/catalog/services";
       case "nodes" -> "/v1/catalog/nodes";
       case "service" ->

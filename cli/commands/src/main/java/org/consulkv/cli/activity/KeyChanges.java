@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -28,7 +28,7 @@ final class KeyChanges {
   private static final List<Integer> LIMITS = List.of(20, 1000, 20_000);
 
   private final Client client;
-  private final String path;
+  private final String prefix;
   private final Consumer<String> notices;
   private final QueryCursor cursor = new QueryCursor();
   private boolean isAvailable = true;
@@ -49,7 +49,7 @@ final class KeyChanges {
   KeyChanges(Client client, String prefix, Consumer<String> notices) {
     // A history that is empty or denied must not affect the hints about the activity log.
     this.client = client.forHints().withTimeout(ActivityQuery.TIMEOUT);
-    this.path = "/v1/kv-history/" + PercentEncoding.key("/" + prefix);
+    this.prefix = prefix;
     this.notices = notices;
   }
 
@@ -66,7 +66,9 @@ final class KeyChanges {
   }
 
   private Request request(Transport through, int limit) {
-    return through.get(path).param("recurse", "").param("limit", Integer.toString(limit));
+    return KvCalls.history(through, "/" + prefix)
+        .param("recurse", "")
+        .param("limit", Integer.toString(limit));
   }
 
   /// Returns the latest changes in the range that no earlier call has passed, the oldest first.

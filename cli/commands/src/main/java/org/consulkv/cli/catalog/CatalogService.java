@@ -15,7 +15,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.net.AddressFormat;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.NodeNames;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.HealthCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.rollout.Instance;
@@ -57,7 +57,7 @@ public final class CatalogService extends ClientCommand {
     }
     refuseSecondArgument(arguments);
     String name = arguments.getFirst();
-    Request request = client.get("/v1/health/service/" + PercentEncoding.segment(name));
+    Request request = HealthCalls.service(client, name);
     tags.all().forEach(tag -> request.param("tag", tag));
     List<JsonObject> instances =
         (passing.isOn() ? request.param("passing", "") : request).sendOk().objects();

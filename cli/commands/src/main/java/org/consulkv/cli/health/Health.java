@@ -16,9 +16,9 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.HealthCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.SystemClock;
@@ -232,9 +232,9 @@ public final class Health extends ClientCommand {
         response.expect(404, 403);
       }
     }
-    String path = service.isEmpty() ? "state/any" : "service/" + PercentEncoding.segment(service);
-    Response response =
-        options.apply(client.get("/v1/health/" + path).param("details", "")).sendOk();
+    Request request =
+        service.isEmpty() ? HealthCalls.state(client, "any") : HealthCalls.service(client, service);
+    Response response = options.apply(request.param("details", "")).sendOk();
     List<JsonObject> elements = response.objects();
     return Result.of(response, elements, 0, keys, RemovedSubjects.read(client, service));
   }

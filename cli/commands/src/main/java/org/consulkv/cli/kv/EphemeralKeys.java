@@ -1,11 +1,10 @@
 package org.consulkv.cli.kv;
 
-import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.api.SessionCalls;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the keys of an export that end with their session, which an import would make permanent.
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class EphemeralKeys {
   private final Client client;
   private final Terminal terminal;
-  private @Nullable Map<String, String> behaviors;
+  private @Nullable Map<String, Boolean> deletesKeys;
 
   EphemeralKeys(Client client, Terminal terminal) {
     this.client = client;
@@ -27,22 +26,14 @@ final class EphemeralKeys {
     if (pair.session().isEmpty()) {
       return false;
     }
-    String behavior = behaviors().get(pair.session());
-    if (behavior == null) {
+    if (deletesKeys == null) {
+      deletesKeys = SessionCalls.deleteKeys(client);
+    }
+    if (!deletesKeys.containsKey(pair.session())) {
       terminal.hint(
           "The export has locked keys whose sessions have ended, or need session:read. An import"
               + " makes them permanent, even if their sessions have Behavior=delete.");
     }
-    return "delete".equals(behavior);
-  }
-
-  private Map<String, String> behaviors() {
-    if (behaviors == null) {
-      behaviors = new HashMap<>();
-      for (JsonObject session : client.get("/v1/session/list").sendOk().objects()) {
-        behaviors.put(session.text("ID"), session.text("Behavior"));
-      }
-    }
-    return behaviors;
+    return deletesKeys.getOrDefault(pair.session(), false);
   }
 }

@@ -2,7 +2,7 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 
@@ -21,8 +21,7 @@ final class ExcludedKeys {
   }
 
   private static boolean isHidden(Client client, String folder) {
-    Request names =
-        client.get("/v1/kv/" + PercentEncoding.key(folder)).param("keys", "").param("limit", "1");
+    Request names = KvCalls.keys(client, folder).param("limit", "1");
     try (Response response = names.send()) {
       response.expect(200, FORBIDDEN, 404);
       return response.status() == FORBIDDEN

@@ -8,8 +8,8 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -83,7 +83,7 @@ final class KeyArgument {
     Request names =
         client
             .forHints()
-            .request("GET", "/v1/kv/" + PercentEncoding.key(prefix))
+            .request("GET", KvCalls.path(prefix))
             .param("keys", "")
             .param("separator", "/")
             .param("limit", Integer.toString(MAX_NAMES));

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Response;
 
 /// Completes the name of a key, one folder at a time.
@@ -26,11 +26,7 @@ public final class KeyCompletion {
   public static List<String> names(ClientCommand command, String start, Terminal terminal) {
     List<String> names = new ArrayList<>();
     try (Response response =
-        command
-            .client(terminal)
-            .withTimeout(TIMEOUT)
-            .get("/v1/kv/" + PercentEncoding.key(start))
-            .param("keys", "")
+        KvCalls.keys(command.client(terminal).withTimeout(TIMEOUT), start)
             .param("separator", "/")
             .param("limit", Integer.toString(MAX_NAMES))
             .send()) {

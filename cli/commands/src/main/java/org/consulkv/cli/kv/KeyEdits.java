@@ -34,7 +34,7 @@ record KeyEdits(SyncedPrefix keys, SyncPlan plan) {
       throw new CommandError(
           "Error! The name must not start with a slash, or have a part that is empty, . or ..");
     }
-    Request request = SyncedPrefix.request(client, prefix);
+    Request request = KvCalls.list(client, prefix);
     request.paramIfGiven("at", point);
     return SyncedPrefix.read(
         request.send(), prefix, pair -> selected.test(pair.key().substring(prefix.length())));

@@ -12,7 +12,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
@@ -49,7 +48,7 @@ public final class KvBind extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    Request request = client.put("/v1/kv-health/" + PercentEncoding.key(key));
+    Request request = client.put(KvCalls.healthPath(key));
     if (checkFile.isSet()) {
       request.jsonBody(binding.with(definition()));
     } else if (binding.isSet()) {
@@ -57,12 +56,17 @@ public final class KvBind extends ClientCommand {
     } else {
       return terminal.fail("Error! Missing -check, -http, -tcp, -grpc, -check-ttl or -check-file");
     }
+    return change(request, "Bound", key, client, terminal);
+  }
+
+  /// Sends a request that binds or unbinds a key, and reports the outcome.
+  static int change(Request request, String done, String key, Client client, Terminal terminal) {
     if (!KvCalls.write(request)) {
       terminal.error("Error! No key exists at: " + key);
       KeyArgument.noteNeighbour(client, key, terminal);
       return ExitCode.FAILED;
     }
-    terminal.print("Success! Bound: " + key);
+    terminal.print("Success! " + done + ": " + key);
     return ExitCode.OK;
   }
 

@@ -17,7 +17,6 @@ import org.consulkv.process.ShellWords;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 
@@ -72,7 +71,7 @@ public final class KvDelete extends ClientCommand {
     if (guard.isSet()) {
       return deleteGuarded(key, client, terminal);
     }
-    Request request = client.delete("/v1/kv/" + PercentEncoding.key(key));
+    Request request = KvCalls.delete(client, key);
     request.paramIf(message.isSet(), "message", message.text());
     int status =
         recurse.isOn()
@@ -99,7 +98,7 @@ public final class KvDelete extends ClientCommand {
     }
     if (keys.filtered() && keys.values().isEmpty()) {
       // Fails if the key is hidden, and not missing.
-      KvCalls.read(client.get("/v1/kv/" + PercentEncoding.key(key))).close();
+      KvCalls.read(KvCalls.get(client, key)).close();
     }
     if (cas.isOn()
         && keys.modifyIndexes().values().stream().anyMatch(at -> at != modifyIndex.number())) {
@@ -134,8 +133,7 @@ public final class KvDelete extends ClientCommand {
 
   private static long countKeys(Client client, String folder) {
     // Without -stale, which might count the key that was just deleted.
-    Request names =
-        client.request("GET", "/v1/kv/" + PercentEncoding.key(folder)).param("keys", "");
+    Request names = client.request("GET", KvCalls.path(folder)).param("keys", "");
     try (Response response = KvCalls.read(names)) {
       long count = 0;
       while (response.status() != KvPair.NOT_FOUND && response.nextElement() != null) {

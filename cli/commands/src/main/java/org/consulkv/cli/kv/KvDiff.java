@@ -3,7 +3,6 @@ package org.consulkv.cli.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -20,7 +19,6 @@ import org.consulkv.folder.LineDiff;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -96,7 +94,7 @@ public final class KvDiff extends ClientCommand {
   }
 
   private Response read(Client client, String key, String point) {
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
+    Request request = KvCalls.get(client, key).param("at", point);
     request.paramIf(recurse.isOn(), "recurse", "");
     return Download.of(KvCalls.read(request));
   }
@@ -114,7 +112,7 @@ public final class KvDiff extends ClientCommand {
               + " -> "
               + Long.toUnsignedString(after.number("Flags")));
     }
-    for (String line : LineDiff.ofValues(value(before), value(after))) {
+    for (String line : LineDiff.ofValues(KvPair.of(before).value(), KvPair.of(after).value())) {
       Color color = line.startsWith("+") ? Color.GREEN : Color.RED;
       color.printData(line, terminal);
     }
@@ -122,10 +120,6 @@ public final class KvDiff extends ClientCommand {
 
   private static String label(String key, JsonObject version) {
     return key + (version.has("Value") ? "@" + version.number("ModifyIndex") : " (missing)");
-  }
-
-  private static byte[] value(JsonObject version) {
-    return Base64.getDecoder().decode(version.text("Value"));
   }
 
   /// Merges two lists that are in the order of the keys' bytes, and returns the keys that differ.

@@ -20,7 +20,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +94,7 @@ public final class KvEdit extends ClientCommand {
   }
 
   private static @Nullable KvPair read(Client client, String key) {
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("details", "");
+    Request request = KvCalls.get(client, key).param("details", "");
     try (Response response = KvCalls.read(request)) {
       return KvPair.next(response);
     }

@@ -29,7 +29,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -75,11 +74,7 @@ public final class KvExport extends ClientCommand {
     if (snapshot.isSet()) {
       return exportSnapshot(prefix, terminal);
     }
-    Request request =
-        client
-            .get("/v1/kv/" + PercentEncoding.key(prefix))
-            .param("recurse", "")
-            .param("details", "");
+    Request request = KvCalls.list(client, prefix).param("details", "");
     try (Progress progress = terminal.progress()) {
       progress.step("Downloading");
       try (Response response = Download.of(KvCalls.read(request));
@@ -111,8 +106,8 @@ public final class KvExport extends ClientCommand {
     if (client.hasToken()) {
       return client.usage().hasHiddenResults();
     }
-    Request preview = client.get("/v1/kv-rollback/" + PercentEncoding.key(prefix));
-    try (Response response = preview.param("recurse", "").param("at", "now").send()) {
+    Request preview = KvCalls.rollback(client, prefix, "now", true);
+    try (Response response = preview.param("recurse", "").send()) {
       return response.hasKind(FailureKind.FORBIDDEN);
     }
   }
@@ -143,7 +138,8 @@ public final class KvExport extends ClientCommand {
 
   private static KvPair pair(SavedKey saved) {
     String base64 = Base64.getEncoder().encodeToString(saved.value().shared());
-    return new KvPair(saved.key(), base64, saved.flags(), 0, "", 0, 0, saved.ttl(), saved.health());
+    return new KvPair(
+        saved.key(), base64, saved.flags(), 0, "", 0, 0, saved.ttl(), saved.health(), 0);
   }
 
   /// @param bindings returns the binding of a key with this health

@@ -13,7 +13,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -95,7 +94,7 @@ public final class KvGet extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean list = keys.isOn() || recurse.isOn();
     String key = KeyArgument.required(arguments, list);
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(key));
+    Request request = KvCalls.get(client, key);
     if (raw.isOn() && (list || detailed.isOn() || base64.isOn() || ttl.isOn() || format.isJson())) {
       return terminal.fail(
           "Error! -raw prints one value as it is: remove it, or -keys, -recurse, -detailed,"

@@ -20,7 +20,6 @@ import org.consulkv.cli.health.Severity;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -73,7 +72,7 @@ public final class KvHealth extends ClientCommand {
 
   /// Requests the health of all keys under a prefix. The status is 200 or 404.
   static Response list(Client client, String prefix) {
-    Request request = client.get("/v1/kv-health/" + PercentEncoding.key(prefix));
+    Request request = client.get(KvCalls.healthPath(prefix));
     return Download.of(KvCalls.read(request.param("recurse", "")));
   }
 

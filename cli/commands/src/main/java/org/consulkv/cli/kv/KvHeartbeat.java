@@ -12,8 +12,8 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.presence.Heartbeats;
 
@@ -84,8 +84,7 @@ public final class KvHeartbeat extends ClientCommand {
   }
 
   private Request request(Client client, String key) {
-    Request request =
-        client.put("/v1/kv-heartbeat/" + PercentEncoding.key(key)).param("status", status.text());
+    Request request = KvCalls.heartbeat(client, key, status.text());
     return note.isSet() ? request.param("note", note.text()) : request;
   }
 

@@ -17,7 +17,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -57,7 +56,7 @@ public final class KvHistory extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, recurse.isOn());
-    Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key));
+    Request request = KvCalls.history(client, key);
     request.paramIf(limit.isSet(), "limit", limit.text());
     request.paramIf(recurse.isOn(), "recurse", "");
     Response response = KvCalls.read(request);

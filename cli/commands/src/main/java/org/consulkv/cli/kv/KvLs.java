@@ -15,7 +15,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -50,7 +49,7 @@ public final class KvLs extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String prefix = KeyArgument.of(arguments);
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "");
+    Request request = KvCalls.keys(client, prefix);
     request.paramIf(depth.isSet(), "depth", depth.text());
     request.paramIf(passing.isOn(), "passing", "");
     try (Response response = Download.of(KvCalls.read(request))) {

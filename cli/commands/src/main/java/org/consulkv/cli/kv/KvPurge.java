@@ -8,7 +8,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -36,7 +36,7 @@ public final class KvPurge extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    Request request = client.put("/v1/kv-purge/" + PercentEncoding.key(key));
+    Request request = KvCalls.purge(client, key);
     JsonObject details = request.param("details", "").sendOk().object();
     boolean isUnknown = details.isTrue("UnknownKey");
     if (isUnknown) {

@@ -10,7 +10,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 
 /// `consul kv renew`.
@@ -37,7 +36,7 @@ public final class KvRenew extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
+    Request request = KvCalls.renew(client, key);
     request.paramIf(ttl.isSet(), "ttl", ttl.text());
     if (!KvCalls.write(request)) {
       throw new CommandError(

@@ -17,8 +17,8 @@ import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.guard.KvCommandLines;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.ShellWords;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -137,8 +137,7 @@ public final class KvRollback extends ClientCommand {
 
   private JsonObject askServer(
       String key, String point, boolean planOnly, Client client, Terminal terminal) {
-    String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
-    Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
+    Request request = KvCalls.rollback(client, key, point, planOnly);
     request.paramIf(index.isSet(), "cas", index.text());
     request.paramIf(recurse.isOn(), "recurse", "");
     request.paramIf(key.isEmpty() && !planOnly, "all", "");

@@ -6,9 +6,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
-import org.consulkv.protocol.http.PercentEncoding;
 
 /// `consul kv unbind`.
 public final class KvUnbind extends ClientCommand {
@@ -31,12 +29,6 @@ public final class KvUnbind extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
-    if (!KvCalls.write(client.delete("/v1/kv-health/" + PercentEncoding.key(key)))) {
-      terminal.error("Error! No key exists at: " + key);
-      KeyArgument.noteNeighbour(client, key, terminal);
-      return ExitCode.FAILED;
-    }
-    terminal.print("Success! Unbound: " + key);
-    return ExitCode.OK;
+    return KvBind.change(client.delete(KvCalls.healthPath(key)), "Unbound", key, client, terminal);
   }
 }

@@ -14,7 +14,7 @@ import org.consulkv.directory.Exclusions;
 import org.consulkv.folder.KeyFiles;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.CommandError;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -107,7 +107,7 @@ record PlannedRollback(KeyEdits edits, JsonObject preview) {
 
   /// The empty name is no key, so it stands for all.
   private static JsonObject previewOf(Client client, String key, String point) {
-    Request request = client.get("/v1/kv-rollback/" + PercentEncoding.key(key)).param("at", point);
+    Request request = KvCalls.rollback(client, key, point, true);
     request.paramIf(key.isEmpty(), "recurse", "");
     return request.sendOk().requiredObject();
   }

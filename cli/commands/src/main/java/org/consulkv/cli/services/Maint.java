@@ -12,6 +12,8 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.NodeNames;
+import org.consulkv.protocol.api.HealthCalls;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
@@ -117,10 +119,9 @@ public final class Maint extends ClientCommand {
           client.put("/v1/catalog/maintenance/" + PercentEncoding.segment(node.text()));
       return service.isSet() ? request.param("service", service.text()) : request;
     }
-    return client.put(
-        service.text().isEmpty()
-            ? "/v1/agent/maintenance"
-            : "/v1/agent/service/maintenance/" + PercentEncoding.segment(service.text()));
+    return service.text().isEmpty()
+        ? client.put("/v1/agent/maintenance")
+        : RegistrationCalls.maintenance(client, service.text());
   }
 
   private int show(Client client, Terminal terminal) {
@@ -155,8 +156,7 @@ public final class Maint extends ClientCommand {
 
   private static List<JsonObject> checks(
       RegistrationMode placement, String ownNode, Client client) {
-    JsonObject checks =
-        placement.read(client.get("/v1/agent/checks").param("filter", IN_MAINTENANCE));
+    JsonObject checks = placement.read(RegistrationCalls.checks(client, IN_MAINTENANCE));
     List<JsonObject> found = new ArrayList<>();
     for (String id : checks.names()) {
       JsonObject check = checks.object(id);
@@ -177,8 +177,8 @@ public final class Maint extends ClientCommand {
       return terminal.fail(
           "Node " + Quoting.go(node.text()) + " does not exist, or the token may not read it");
     }
-    String path = "/v1/health/node/" + PercentEncoding.segment(found.object("Node").text("Node"));
-    return print(client.get(path).param("filter", IN_MAINTENANCE).sendOk().objects(), terminal);
+    Request checks = HealthCalls.node(client, found.object("Node").text("Node"));
+    return print(checks.param("filter", IN_MAINTENANCE).sendOk().objects(), terminal);
   }
 
   /// Prints those of the checks that stand for maintenance mode.

@@ -10,6 +10,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.RegistrationMode;
@@ -67,7 +68,7 @@ public final class ServicesDeregister extends OneAgentCommand {
     }
     for (String service : ids) {
       try {
-        ServiceFlags.placement(agentless).change(RegistrationMode.deregistration(client, service));
+        ServiceFlags.placement(agentless).change(RegistrationCalls.deregister(client, service));
       } catch (ClientError e) {
         return terminal.fail(
             "Error deregistering service " + Quoting.go(service) + ": " + e.text());

@@ -14,6 +14,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
@@ -89,7 +90,7 @@ public final class ServicesRegister extends OneAgentCommand {
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
       List<String> warnings = new ArrayList<>();
-      Request request = client.put("/v1/agent/service/register");
+      Request request = RegistrationCalls.register(client);
       RegistrationMode placement;
       try {
         placement =

@@ -15,6 +15,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.SessionCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.PercentEncoding;
@@ -191,13 +193,9 @@ final class ClusterComparison {
   /// Both clusters list keys in the order of their bytes.
   private void compareKeys() {
     progress.step("Comparing", Progress.Unit.KEYS, Progress.UNKNOWN);
-    Set<String> deleting =
-        source.get("/v1/session/list").sendOk().objects().stream()
-            .filter(session -> session.text("Behavior").equals("delete"))
-            .map(session -> session.text("ID"))
-            .collect(Collectors.toSet());
-    try (Response oldKeys = source.get("/v1/kv/").param("recurse", "").send();
-        Response newKeys = target.get("/v1/kv/").param("recurse", "").send()) {
+    Map<String, Boolean> deleting = SessionCalls.deleteKeys(source);
+    try (Response oldKeys = KvCalls.list(source, "").send();
+        Response newKeys = KvCalls.list(target, "").send()) {
       JsonObject copy = next(newKeys);
       for (JsonObject old = next(oldKeys); old != null; old = next(oldKeys)) {
         progress.add(1);
@@ -212,7 +210,7 @@ final class ClusterComparison {
         if (copy != null && copy.text("Key").equals(key)) {
           compare(KEY, key, old, copy);
           copy = next(newKeys);
-        } else if (!deleting.contains(old.text("Session"))) {
+        } else if (!deleting.getOrDefault(old.text("Session"), false)) {
           compare(KEY, key, old, null);
         }
       }

@@ -18,6 +18,7 @@ import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -107,8 +108,7 @@ final class Follower {
 
   /// Whether a cluster has keys or services.
   static boolean hasData(Client cluster) {
-    try (Response keys = cluster.get("/v1/kv/").param("keys", "").param("separator", "/").send()) {
-      keys.expect(200, 404);
+    try (Response keys = KvCalls.read(KvCalls.keys(cluster, "").param("separator", "/"))) {
       return !JsonObject.listOf(keys.status() == 200 ? keys.json() : null).isEmpty()
           || !ClusterComparison.serviceNames(cluster).isEmpty();
     }

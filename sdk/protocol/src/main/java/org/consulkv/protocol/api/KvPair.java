@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session the id of the session that holds the lock; empty if there is none
 /// @param ttl empty if there is none, or the request did not ask for details
 /// @param health null if the key has no checks, or the request did not ask for details
+/// @param fence the fencing number of its lock; 0 if it was not requested, and on Consul
 public record KvPair(
     String key,
     String base64,
@@ -23,9 +24,16 @@ public record KvPair(
     long createIndex,
     long modifyIndex,
     String ttl,
-    @Nullable JsonObject health) {
+    @Nullable JsonObject health,
+    long fence) {
 
   public static final int NOT_FOUND = 404;
+
+  /// The fencing number of a held lock. Consul stores none, but there any index at which the
+  /// session held the lock has the same order.
+  public long token() {
+    return fence > 0 ? fence : modifyIndex;
+  }
 
   /// The decoded value.
   public byte[] value() {
@@ -72,6 +80,7 @@ public record KvPair(
         entry.number("CreateIndex"),
         entry.number("ModifyIndex"),
         entry.text("TTL"),
-        entry.get("Health") instanceof JsonObject health ? health : null);
+        entry.get("Health") instanceof JsonObject health ? health : null,
+        entry.number("Fence"));
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.protocol.api;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
@@ -21,7 +23,12 @@ public final class SessionCalls {
     return agent.put("/v1/session/destroy/" + PercentEncoding.segment(id));
   }
 
-  public static Request list(Transport agent) {
-    return agent.get("/v1/session/list");
+  /// Reads, by ID, whether the end of each session deletes its keys.
+  public static Map<String, Boolean> deleteKeys(Transport agent) {
+    Map<String, Boolean> deletes = new HashMap<>();
+    for (JsonObject session : agent.get("/v1/session/list").sendOk().objects()) {
+      deletes.put(session.text("ID"), session.text("Behavior").equals("delete"));
+    }
+    return deletes;
   }
 }

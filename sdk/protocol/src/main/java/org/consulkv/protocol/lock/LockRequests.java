@@ -1,19 +1,20 @@
 package org.consulkv.protocol.lock;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.protocol.api.KvCalls.operation;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
-import org.consulkv.protocol.json.JsonNumber;
 import org.consulkv.protocol.json.JsonObject;
 
 /// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
@@ -24,6 +25,8 @@ import org.consulkv.protocol.json.JsonObject;
 ///
 /// Threading: thread-safe.
 public final class LockRequests {
+  static final KvPair ABSENT = KvPair.of(new JsonObject());
+
   private final Transport transport;
   private final Sender sender;
 
@@ -32,40 +35,15 @@ public final class LockRequests {
     Response send(Request request, int... statuses);
   }
 
-  /// @param flags unsigned, in the API's notation
-  /// @param session the id of the session that holds it; empty if there is none
-  /// @param value in Base64
-  /// @param fence 0 if it was not requested, and on Consul
-  record Pair(
-      String key, String flags, String session, String value, long modifyIndex, long fence) {
-    static final Pair ABSENT = new Pair("", "", "", "", 0, 0);
-
-    static Pair of(JsonObject entry) {
-      return new Pair(
-          entry.text("Key"),
-          entry.text("Flags"),
-          entry.text("Session"),
-          entry.text("Value"),
-          entry.number("ModifyIndex"),
-          entry.number("Fence"));
-    }
-
-    /// The fencing number of a held lock. Consul stores none, but there any index at which the
-    /// session held the lock has the same order.
-    long token() {
-      return fence > 0 ? fence : modifyIndex;
-    }
-  }
-
   /// The result of a read, and the index for waiting for the next change.
-  record Keys(List<Pair> pairs, long index) {
-    Pair of(String key) {
-      for (Pair pair : pairs) {
+  record Keys(List<KvPair> pairs, long index) {
+    KvPair of(String key) {
+      for (KvPair pair : pairs) {
         if (pair.key().equals(key)) {
           return pair;
         }
       }
-      return Pair.ABSENT;
+      return ABSENT;
     }
   }
 
@@ -90,15 +68,15 @@ public final class LockRequests {
   }
 
   Request get(String key) {
-    return transport.get(path(key)).param("consistent", "");
+    return KvCalls.get(transport, key).param("consistent", "");
   }
 
   /// Status 404 without an index comes from a proxy or a wrong address.
   Keys read(Request request) {
     try (Response response = sender.send(request, 200, 404)) {
-      List<Pair> pairs = new ArrayList<>();
+      List<KvPair> pairs = new ArrayList<>();
       if (response.status() == 200) {
-        response.objects().forEach(entry -> pairs.add(Pair.of(entry)));
+        response.objects().forEach(entry -> pairs.add(KvPair.of(entry)));
       } else if (response.header("X-Consul-Index").isEmpty()) {
         throw response.unexpected();
       }
@@ -116,25 +94,25 @@ public final class LockRequests {
     for (String other : further) {
       parts.add(operation("get", other));
     }
-    return results(transact(transport.put("/v1/txn").param("consistent", ""), parts).object());
+    Request request = KvCalls.transaction(transport, parts).param("consistent", "");
+    return results(sender.send(request, 200, 409).object());
   }
 
   /// Sets a key, or deletes it if the value is empty, unless it has changed.
   ///
   /// @param modifyIndex the key's index when it was read; 0 if it did not exist
   /// @return false if it had changed
-  boolean replace(String key, long modifyIndex, String flags, String value) {
+  boolean replace(String key, long modifyIndex, long flags, String value) {
     JsonObject write = value.isEmpty() ? operation("delete", key) : write("set", key, flags, value);
-    return writeIf(transport.put("/v1/txn"), key, List.of(unchanged(key, modifyIndex), write))
-        .isPresent();
+    return writeIf(key, List.of(unchanged(key, modifyIndex), write), false).isPresent();
   }
 
   /// Sets a key as [#replace] does, and acquires a lock anew in the same transaction. Only an
   /// acquisition gets a fencing number, and this one is in the order of the key's changes.
   ///
   /// @return the lock; empty if the key had changed, or the session has lost the lock
-  Optional<Pair> replaceAndRelock(
-      String key, long modifyIndex, String flags, String value, Held lock) {
+  Optional<KvPair> replaceAndRelock(
+      String key, long modifyIndex, long flags, String value, Held lock) {
     List<JsonObject> operations =
         List.of(
             unchanged(key, modifyIndex),
@@ -142,8 +120,7 @@ public final class LockRequests {
             operation("check-session", lock.key()).put("Session", lock.session()),
             write("unlock", lock.key(), flags, lock.value()).put("Session", lock.session()),
             write("lock", lock.key(), flags, lock.value()).put("Session", lock.session()));
-    return writeIf(transport.put("/v1/txn").param("details", ""), key, operations)
-        .map(keys -> keys.pairs().getLast());
+    return writeIf(key, operations, true).map(keys -> keys.pairs().getLast());
   }
 
   /// A key that a session has locked.
@@ -155,15 +132,17 @@ public final class LockRequests {
         : operation("check-index", key).put("Index", modifyIndex);
   }
 
-  private static JsonObject write(String verb, String key, String flags, String value) {
+  private static JsonObject write(String verb, String key, long flags, String value) {
     return operation(verb, key)
-        .put("Flags", new JsonNumber(flags))
+        .put("Flags", flags)
         .put("Value", Base64.getEncoder().encodeToString(value.getBytes(UTF_8)));
   }
 
   /// Runs a transaction, and returns its results; empty if a check has failed.
-  private Optional<Keys> writeIf(Request request, String key, List<JsonObject> operations) {
-    Response response = transact(request, operations);
+  private Optional<Keys> writeIf(String key, List<JsonObject> operations, boolean withDetails) {
+    Request request = KvCalls.transaction(transport, operations);
+    request.paramIf(withDetails, "details", "");
+    Response response = sender.send(request, 200, 409);
     JsonObject result = response.requiredObject();
     // Only checks fail because of another contender. Writes that follow a lost session fail with
     // it.
@@ -181,32 +160,24 @@ public final class LockRequests {
     return response.status() == 200 ? Optional.of(results(result)) : Optional.empty();
   }
 
-  private static JsonObject operation(String verb, String key) {
-    return new JsonObject().put("Verb", verb).put("Key", key);
-  }
-
-  private Response transact(Request request, List<JsonObject> operations) {
-    List<JsonObject> parts = new ArrayList<>();
-    operations.forEach(part -> parts.add(new JsonObject().put("KV", part)));
-    return sender.send(request.jsonBody(parts), 200, 409);
-  }
-
   private static Keys results(JsonObject transaction) {
-    List<Pair> pairs = new ArrayList<>();
-    transaction.objects("Results").forEach(it -> pairs.add(Pair.of(it.object("KV"))));
-    return new Keys(pairs, 0);
+    return new Keys(
+        transaction.objects("Results").stream().map(it -> KvPair.of(it.object("KV"))).toList(), 0);
   }
 
-  Request put(String key, String flags, String value) {
-    return transport.put(path(key)).param("flags", flags).body(value.getBytes(UTF_8));
+  Request put(String key, long flags, String value) {
+    return transport
+        .put(KvCalls.path(key))
+        .param("flags", Long.toUnsignedString(flags))
+        .body(value.getBytes(UTF_8));
   }
 
   Request delete(String key) {
-    return transport.delete(path(key));
+    return KvCalls.delete(transport, key);
   }
 
-  Request session(String action) {
-    return transport.put("/v1/session/" + action);
+  Transport transport() {
+    return transport;
   }
 
   Response send(Request request, int... statuses) {
@@ -216,9 +187,5 @@ public final class LockRequests {
   /// Sends a write, and returns whether it has had its effect.
   boolean write(Request request) {
     return sender.send(request, 200).text().strip().equals("true");
-  }
-
-  private static String path(String key) {
-    return "/v1/kv/" + PercentEncoding.key(key);
   }
 }

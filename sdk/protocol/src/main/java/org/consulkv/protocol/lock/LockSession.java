@@ -3,6 +3,7 @@ package org.consulkv.protocol.lock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.protocol.api.SessionCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -71,7 +72,8 @@ public final class LockSession {
       body.put("NodeChecks", settings.nodeChecks());
     }
     long sentNanos = calls.clock().nanos();
-    String created = calls.send(calls.session("create").jsonBody(body), 200).object().text("ID");
+    String created =
+        calls.send(SessionCalls.create(calls.transport(), body), 200).object().text("ID");
     if (created.isEmpty()) {
       throw new ClientError("the agent returned no session ID");
     }
@@ -86,7 +88,7 @@ public final class LockSession {
 
   private boolean renew(LockRequests through) {
     long sentNanos = through.clock().nanos();
-    Request request = through.session("renew/" + id).repeatable().waitingAtMost(Duration.ZERO);
+    Request request = SessionCalls.renew(through.transport(), id).waitingAtMost(Duration.ZERO);
     try (Response response = through.send(request, 200, 404)) {
       boolean exists = response.status() == 200;
       lease = exists ? lease.confirmed(sentNanos) : lease.close();
@@ -117,7 +119,7 @@ public final class LockSession {
   /// Frees the session's locks after their lock delay.
   public void destroy() {
     destroyed.complete(null);
-    vital.write(vital.session("destroy/" + id));
+    vital.write(SessionCalls.destroy(vital.transport(), id));
   }
 
   private static long nanos(Duration time) {

@@ -1,5 +1,6 @@
 package org.consulkv.protocol.lock;
 
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.Request;
 
 /// A key that one session can hold at a time.
@@ -7,7 +8,7 @@ import org.consulkv.protocol.http.Request;
 /// Threading: as [Contender].
 public final class Mutex extends Contender {
   /// The flags by which Consul's clients recognize a lock: 0x2ddccbc058a50c18.
-  private static final String FLAGS = "3304740253564472344";
+  private static final long FLAGS = 3304740253564472344L;
 
   private final String key;
 
@@ -36,24 +37,24 @@ public final class Mutex extends Contender {
   }
 
   private Attempt inspect(Request request) {
-    LockRequests.Pair pair = lock(read(calls, request));
+    KvPair pair = lock(read(calls, request));
     if (pair.session().equals(session().id())) {
       return new Attempt(Outcome.HELD, pair.token());
     }
     return pair.session().isEmpty() ? Attempt.DELAYED : Attempt.TAKEN;
   }
 
-  private LockRequests.Pair lock(LockRequests.Keys keys) {
-    LockRequests.Pair pair = only(keys);
-    if (settings.isStrict() && pair.modifyIndex() != 0 && !pair.flags().equals(FLAGS)) {
+  private KvPair lock(LockRequests.Keys keys) {
+    KvPair pair = only(keys);
+    if (settings.isStrict() && pair.modifyIndex() != 0 && pair.flags() != FLAGS) {
       throw new LockConflict(
           key + " is not a lock: use another key", "Existing key does not match lock use");
     }
     return pair;
   }
 
-  private static LockRequests.Pair only(LockRequests.Keys keys) {
-    return keys.pairs().isEmpty() ? LockRequests.Pair.ABSENT : keys.pairs().get(0);
+  private static KvPair only(LockRequests.Keys keys) {
+    return keys.pairs().isEmpty() ? LockRequests.ABSENT : keys.pairs().get(0);
   }
 
   @Override
@@ -78,7 +79,7 @@ public final class Mutex extends Contender {
 
   @Override
   public boolean cleanUp() {
-    LockRequests.Pair pair = lock(calls.read(query(calls)));
+    KvPair pair = lock(calls.read(query(calls)));
     return pair.modifyIndex() == 0
         || (pair.session().isEmpty()
             && calls.write(

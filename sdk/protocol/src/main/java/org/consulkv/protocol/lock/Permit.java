@@ -1,9 +1,9 @@
 package org.consulkv.protocol.lock;
 
-import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonError;
@@ -23,7 +23,7 @@ import org.consulkv.protocol.json.JsonWriter;
 /// @see "Consul's guide to distributed semaphores"
 public final class Permit extends Contender {
   /// The flags by which Consul's clients recognize a semaphore: 0xe0f69a2baa414de0.
-  private static final String FLAGS = "16210313421097356768";
+  private static final long FLAGS = Long.parseUnsignedLong("16210313421097356768");
 
   private final String folder;
   private final String listKey;
@@ -83,7 +83,7 @@ public final class Permit extends Contender {
     var own = new LockRequests.Held(key(), session().id(), settings.value());
     return calls
         .replaceAndRelock(listKey, holders.modifyIndex(), FLAGS, encode(holders, limit), own)
-        .map(LockRequests.Pair::token);
+        .map(KvPair::token);
   }
 
   private LockConflict limitConflict(long stored) {
@@ -121,23 +121,23 @@ public final class Permit extends Contender {
 
   /// Clients write a map from session ids to `true`; Consul's guide shows a list.
   private Holders parse(LockRequests.Keys keys) {
-    LockRequests.Pair list = keys.of(listKey);
+    KvPair list = keys.of(listKey);
     if (list.modifyIndex() == 0) {
       return new Holders(new LinkedHashSet<>(), limit, 0);
-    } else if (!list.flags().equals(FLAGS)) {
+    } else if (list.flags() != FLAGS) {
       throw new LockConflict(
           listKey + " is not a semaphore: use another prefix",
           "Existing key does not match semaphore use");
     }
-    JsonObject content = decode(list.value());
+    JsonObject content = decode(list);
     Set<String> sessions = new LinkedHashSet<>(content.object("Holders").names());
     content.list("Holders").forEach(holder -> sessions.add(JsonObject.textOf(holder)));
     return new Holders(sessions, content.number("Limit"), list.modifyIndex());
   }
 
-  private static JsonObject decode(String base64) {
+  private static JsonObject decode(KvPair list) {
     try {
-      if (JsonReader.read(Base64.getDecoder().decode(base64)) instanceof JsonObject content) {
+      if (JsonReader.read(list.value()) instanceof JsonObject content) {
         return content;
       }
     } catch (JsonError | IllegalArgumentException _) {
