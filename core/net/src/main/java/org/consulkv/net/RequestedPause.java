@@ -9,7 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Reads the header `Retry-After` of an outside service, such as a webhook or a collector.
+/// Reads the header `Retry-After`.
 public final class RequestedPause {
   private static final long MAX_SECONDS = 3600;
 

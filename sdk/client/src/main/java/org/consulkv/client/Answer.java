@@ -2,11 +2,17 @@ package org.consulkv.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// A response with a status below 500, whose body may be read repeatedly. The methods that read it
@@ -67,13 +73,40 @@ final class Answer {
     return new String(body(), UTF_8);
   }
 
-  Json json() {
+  <T> T object(Function<JsonObject, T> convert) {
     requireOk();
-    return Json.parse(body());
+    return parse(body(), json -> convert.apply(JsonObject.expect(json)));
   }
 
-  <T> List<T> list(Function<Json, T> convert) {
-    return Json.parse(listBody()).list(convert);
+  /// The outcome of a write.
+  boolean isTrue() {
+    requireOk();
+    return parse(
+        body(), json -> JsonObject.expectList(Arrays.asList(json), Boolean.class).getFirst());
+  }
+
+  <T> List<T> list(Function<JsonObject, T> convert) {
+    return parse(listBody(), json -> each(json, convert));
+  }
+
+  /// Reads JSON and converts it. What does not fit is a malformed response.
+  static <T> T parse(byte[] text, Function<@Nullable Object, T> convert) {
+    try {
+      return convert.apply(JsonReader.readStrict(text));
+    } catch (JsonError | IllegalArgumentException e) {
+      String problem =
+          text.length == 0 ? "the body is empty" : "unexpected JSON: " + e.getMessage();
+      throw ConsulException.malformed(problem, e);
+    }
+  }
+
+  /// Converts the objects of a list.
+  static <T> List<T> each(@Nullable Object list, Function<JsonObject, T> convert) {
+    List<T> converted = new ArrayList<>();
+    for (JsonObject element : JsonObject.expectList(list, JsonObject.class)) {
+      converted.add(convert.apply(element));
+    }
+    return Collections.unmodifiableList(converted);
   }
 
   /// Status 404 is an empty list only with an index: otherwise it comes from a proxy or a wrong
@@ -128,6 +161,7 @@ final class Answer {
   }
 
   private boolean hasFlag(String name) {
-    return response.request().params().contains(name);
+    List<String> params = response.request().params();
+    return params.contains(name) || params.contains(name + "=");
   }
 }

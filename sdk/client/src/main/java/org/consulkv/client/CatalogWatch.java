@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.consulkv.protocol.api.HealthCalls;
+import org.consulkv.protocol.http.Request;
+import org.jspecify.annotations.Nullable;
 
 /// Notices changes of the instances of all services with three blocking queries, whatever their
 /// number.
@@ -24,15 +27,17 @@ record CatalogWatch(List<Watch> queries) implements Watch {
   }
 
   /// @param target completes a path with the datacenter
-  static Watch start(Reads reads, UnaryOperator<String> target, Runnable listener) {
+  static Watch start(Reads reads, UnaryOperator<Request> scoped, Runnable listener) {
     Reads unsaved = reads.withoutState();
     List<Watch> queries = new ArrayList<>();
     try {
-      queries.add(watchRegistrations(unsaved, target.apply("/v1/catalog/services"), listener));
+      queries.add(
+          watchRegistrations(
+              unsaved, scoped.apply(reads.transport().get(Services.NAMES)), listener));
       for (String status : List.of("critical", "warning")) {
         queries.add(
             unsaved.watch(
-                target.apply("/v1/health/state/" + status),
+                scoped.apply(HealthCalls.state(reads.transport(), status)),
                 CatalogWatch::checks,
                 _ -> listener.run()));
       }
@@ -43,9 +48,9 @@ record CatalogWatch(List<Watch> queries) implements Watch {
     return new CatalogWatch(List.copyOf(queries));
   }
 
-  private static Watch watchRegistrations(Reads reads, String target, Runnable listener) {
+  private static Watch watchRegistrations(Reads reads, Request read, Runnable listener) {
     // No two values are equal, so every response is delivered, also one with the same names.
-    QueryWatch<Object> query = new QueryWatch<>(reads, target, _ -> new Object());
+    QueryWatch<Object> query = new QueryWatch<>(reads, read, _ -> new Object());
     AtomicLong reported = new AtomicLong(-1);
     return query.start(_ -> {
       long index = query.state().result().index();
@@ -55,9 +60,9 @@ record CatalogWatch(List<Watch> queries) implements Watch {
     });
   }
 
-  private static Set<CheckId> checks(Json list) {
+  private static Set<CheckId> checks(@Nullable Object list) {
     return HashCopies.of(
-        list.list(check -> new CheckId(check.get("Node").text(), check.get("CheckID").text())));
+        Answer.each(list, check -> new CheckId(check.text("Node"), check.text("CheckID"))));
   }
 
   @Override

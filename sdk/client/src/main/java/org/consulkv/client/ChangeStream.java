@@ -20,8 +20,10 @@ import org.consulkv.protocol.agents.OpenStream;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.NetworkFault;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.TimedOut;
+import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.watch.ChangeFeed;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +53,12 @@ final class ChangeStream<K, C> implements Watch {
   private final Agents transport;
 
   /// The read of the whole state.
-  private final String target;
+  private final Request target;
 
-  private final String streamTarget;
+  private final Request streamTarget;
   private final ChangeFeed feed;
-  private final Function<Json, K> keyOf;
-  private final UnaryOperator<Json> asEvent;
+  private final Function<JsonObject, K> keyOf;
+  private final UnaryOperator<JsonObject> asEvent;
   private final Group<K, C> group;
 
   /// The acknowledged groups that the listener has not got yet.
@@ -68,16 +70,16 @@ final class ChangeStream<K, C> implements Watch {
 
   private interface Group<K, C> {
     /// @param written the `put` events
-    C of(long index, boolean reset, Map<K, Json> written, Set<K> deleted);
+    C of(long index, boolean reset, Map<K, JsonObject> written, Set<K> deleted);
   }
 
-  static ChangeStream<String, KvChanges> ofKeys(Reads reads, String target) {
+  static ChangeStream<String, KvChanges> ofKeys(Reads reads, Request target) {
     return new ChangeStream<>(
         reads,
         target,
         target,
         entry -> entry,
-        event -> event.get("Key").text(),
+        event -> event.text("Key"),
         (index, reset, written, deleted) ->
             new KvChanges(
                 index,
@@ -86,24 +88,21 @@ final class ChangeStream<K, C> implements Watch {
                 List.copyOf(deleted)));
   }
 
-  static ChangeStream<ServiceChanges.Id, ServiceChanges> ofInstances(Reads reads, String target) {
+  static ChangeStream<ServiceChanges.Id, ServiceChanges> ofInstances(Reads reads, Request target) {
     return new ChangeStream<>(
         reads,
         target,
-        target + "&changes",
+        target.via(reads.transport()).param("changes", ""),
         row ->
-            Json.object(
-                Map.of(
-                    "Node",
-                    row.get("Node").get("Node"),
-                    "ServiceID",
-                    row.get("Service").get("ID"),
-                    "Instance",
-                    row)),
-        event -> new ServiceChanges.Id(event.get("Node").text(), event.get("ServiceID").text()),
+            new JsonObject()
+                .put("Node", row.object("Node").text("Node"))
+                .put("ServiceID", row.object("Service").text("ID"))
+                .put("Instance", row),
+        event -> new ServiceChanges.Id(event.text("Node"), event.text("ServiceID")),
         (index, reset, written, deleted) -> {
           Map<ServiceChanges.Id, ServiceInstance> instances = new HashMap<>();
-          written.forEach((id, put) -> instances.put(id, Services.instance(put.get("Instance"))));
+          written.forEach(
+              (id, put) -> instances.put(id, Services.instance(put.object("Instance"))));
           return new ServiceChanges(index, reset, instances, deleted);
         });
   }
@@ -111,15 +110,15 @@ final class ChangeStream<K, C> implements Watch {
   /// @param asEvent converts an element of the result of a read to a `put` event
   private ChangeStream(
       Reads reads,
-      String target,
-      String streamTarget,
-      UnaryOperator<Json> asEvent,
-      Function<Json, K> keyOf,
+      Request target,
+      Request streamTarget,
+      UnaryOperator<JsonObject> asEvent,
+      Function<JsonObject, K> keyOf,
       Group<K, C> group) {
     this.reads = reads.consistency() == Consistency.STALE ? reads.with(Consistency.DEFAULT) : reads;
     this.transport = reads.transport();
     this.target = target;
-    this.streamTarget = this.reads.consistency().apply(streamTarget);
+    this.streamTarget = streamTarget;
     this.asEvent = asEvent;
     this.keyOf = keyOf;
     this.group = group;
@@ -154,12 +153,12 @@ final class ChangeStream<K, C> implements Watch {
   }
 
   private C staleState(Answer response) {
-    Map<K, Json> written = new LinkedHashMap<>();
+    Map<K, JsonObject> written = new LinkedHashMap<>();
     response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
     stale = true;
     feed.reset();
     received.clear();
-    reads.reportStale(target);
+    reads.reportStale(StateDirectory.nameOf(target));
     return group.of(response.index(), true, written, Set.of());
   }
 
@@ -198,7 +197,11 @@ final class ChangeStream<K, C> implements Watch {
         catchUp(open.response());
         disconnect();
       }
-    } catch (IOException | ChangeFeed.Unsupported | ClientError e) {
+    } catch (IOException
+        | ChangeFeed.Unsupported
+        | ClientError
+        | JsonError
+        | IllegalArgumentException e) {
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
       } else if (!open.isRevoked()) {
@@ -238,7 +241,9 @@ final class ChangeStream<K, C> implements Watch {
   private OpenStream connect(Duration limit) {
     disconnect();
     Agents agents = (task == null ? transport : transport.watching()).withTimeout(limit);
-    OpenStream open = agents.openStream(feed.resuming(agents.get(streamTarget)), this::accept);
+    OpenStream open =
+        agents.openStream(
+            feed.resuming(reads.consistency().apply(streamTarget, agents)), this::accept);
     connection = open;
     return open;
   }
@@ -265,6 +270,7 @@ final class ChangeStream<K, C> implements Watch {
     String message = String.valueOf(error.getMessage());
     return switch (error) {
       case ClientError known -> known;
+      case JsonError _, IllegalArgumentException _ -> new ClientError(message);
       case ChangeFeed.Unsupported _ -> ClientError.unsupported(message);
       case TimedOut _ ->
           ClientError.ofNetwork(
@@ -275,13 +281,13 @@ final class ChangeStream<K, C> implements Watch {
 
   /// Keeps the last change of each entry.
   private final class Changes implements ChangeFeed.Group {
-    private final Map<K, Json> written = new LinkedHashMap<>();
+    private final Map<K, JsonObject> written = new LinkedHashMap<>();
     private final Set<K> deleted = new LinkedHashSet<>();
     private boolean reset;
 
     @Override
     public JsonObject parse(InputStream line) throws IOException {
-      JsonObject event = Json.parse(line.readAllBytes()).fields();
+      JsonObject event = Answer.parse(line.readAllBytes(), JsonObject::expect);
       if (event.text("Type").equals("error")) {
         throw ClientError.ofResponse(
                 "",
@@ -294,9 +300,8 @@ final class ChangeStream<K, C> implements Watch {
     }
 
     @Override
-    public void add(JsonObject fields) {
-      Json event = new Json(fields);
-      switch (fields.text("Type")) {
+    public void add(JsonObject event) {
+      switch (event.text("Type")) {
         case "reset" -> {
           reset = true;
           written.clear();

@@ -38,7 +38,7 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
     this.listener = listener;
     this.watches =
         source.folders().stream()
-            .map(folder -> new QueryWatch<>(reads, Kv.prefixPath(folder) + "?recurse", Kv::entries))
+            .map(folder -> new QueryWatch<>(reads, reads.tree(folder), Kv::entries))
             .toList();
     try {
       watches.forEach(watch -> watch.start(_ -> update()));

@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,6 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonReader;
+import org.jspecify.annotations.Nullable;
 
 /// One setting, as each folder of a configuration has it. Its parts are either the keys below it or
 /// the contents of its value: JSON, or a list with commas. The type that is bound decides whether a
@@ -85,14 +89,38 @@ record ConfigNode(String key, List<Layer> layers) {
     @SuppressWarnings("UnusedException") // the cause quotes the value
     private Map<String, Layer> json(String value) {
       try {
-        Map<String, Layer> members = new LinkedHashMap<>();
-        Json.members(value)
-            .forEach((name, text) -> members.put(name, ofValue(folder + name, text)));
-        return members;
+        Map<String, Layer> layers = new LinkedHashMap<>();
+        members(value).forEach((name, text) -> layers.put(name, ofValue(folder + name, text)));
+        return layers;
       } catch (JsonError _) {
         throw new IllegalArgumentException("the value of " + key + " is not valid JSON");
       }
     }
+  }
+
+  /// Splits an object or an array into its members, by name or position. A string loses its quotes,
+  /// any other value keeps its exact text, and `null` is left out.
+  ///
+  /// @throws JsonError if the text is not JSON, or repeats a name
+  static Map<String, String> members(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    Object all = JsonReader.readLocated(bytes).value();
+    JsonObject named = all instanceof JsonObject object ? object : new JsonObject();
+    List<@Nullable Object> items = JsonObject.listOf(all);
+    for (int i = 0; i < items.size(); i++) {
+      named.put(Integer.toString(i), items.get(i));
+    }
+    Map<String, String> members = new LinkedHashMap<>();
+    for (String name : named.names()) {
+      if (named.get(name) instanceof JsonReader.Located at && at.value() != null) {
+        members.put(
+            name,
+            at.value() instanceof String string
+                ? string
+                : new String(bytes, at.start(), at.end() - at.start(), StandardCharsets.UTF_8));
+      }
+    }
+    return members;
   }
 
   /// @param entries those of each folder

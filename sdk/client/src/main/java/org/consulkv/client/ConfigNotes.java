@@ -2,6 +2,7 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -62,12 +63,7 @@ final class ConfigNotes {
   /// A stale read does not hold up the heartbeats during an election.
   private void readCluster(Transport agent, String prefix) {
     Request request =
-        agent
-            .forHints()
-            .get("/v1/kv/" + Targets.encode(prefix))
-            .param("keys", "")
-            .param("separator", "/")
-            .param("stale", "");
+        KvCalls.keys(agent.forHints(), prefix).param("separator", "/").param("stale", "");
     try (Response response = TimelineHeader.ask(request).send()) {
       hasRead = response.status() < 500 && response.status() != 429;
       if (hasRead) {

@@ -1,10 +1,9 @@
 package org.consulkv.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration that an instance runs, and one that it has refused. With
@@ -54,7 +53,7 @@ public record ConfigStatus(
       refused.put("Reason", new String(reason, 0, reason.length));
       notes.put("Refused", refused);
     }
-    return new String(Json.write(notes), UTF_8);
+    return JsonWriter.compact(notes);
   }
 
   private static Map<String, Object> revision(String version, long index) {

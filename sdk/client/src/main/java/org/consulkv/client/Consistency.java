@@ -1,5 +1,8 @@
 package org.consulkv.client;
 
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
+
 /// How current the result of a read must be.
 public enum Consistency {
   /// A read needs a leader. Without one, a [Watch] uses stale data.
@@ -10,11 +13,13 @@ public enum Consistency {
   /// its cache. A stream treats this as [#DEFAULT].
   STALE;
 
-  String apply(String target) {
+  /// Returns a copy of a read with this consistency.
+  Request apply(Request read, Transport agents) {
+    Request copy = read.via(agents);
     return switch (this) {
-      case DEFAULT -> target;
-      case CONSISTENT -> Targets.withQuery(target, "consistent");
-      case STALE -> Targets.withQuery(target, "stale");
+      case DEFAULT -> copy;
+      case CONSISTENT -> copy.flag("consistent");
+      case STALE -> copy.flag("stale");
     };
   }
 }

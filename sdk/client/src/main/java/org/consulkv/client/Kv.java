@@ -10,6 +10,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Transport;
+import org.consulkv.protocol.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /// The key-value store. Text is encoded as UTF-8.
 ///
@@ -59,11 +64,10 @@ public final class Kv {
     return new Kv(reads, Objects.requireNonNull(message, "message"));
   }
 
-  /// Adds the message to the target of a write.
-  private String noted(String target) {
-    return message.isEmpty()
-        ? target
-        : target + (target.contains("?") ? "&" : "?") + "message=" + Targets.encode(message);
+  /// Sends a write with the message.
+  private Answer write(Request request) {
+    request.paramIfGiven("message", message);
+    return Answer.to(request);
   }
 
   /// Returns the entry of a key, if it exists.
@@ -75,7 +79,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key) {
-    return entry(reads.get(path(key)));
+    return entry(reads.get(reads.key(key)));
   }
 
   /// Returns the value of a key as text, if it exists.
@@ -99,7 +103,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public List<KvEntry> list(String prefix) {
-    return reads.get(prefixPath(prefix) + "?recurse").list(KvEntry::new);
+    return reads.get(reads.tree(prefix)).list(KvEntry::new);
   }
 
   /// Returns the keys that start with the prefix, in order.
@@ -111,7 +115,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public List<String> keys(String prefix) {
-    return reads.get(prefixPath(prefix) + "?keys").list(Json::text);
+    return Answer.parse(
+        reads.get(KvCalls.keys(transport, validPrefix(prefix))).listBody(),
+        json -> List.copyOf(JsonObject.expectList(json, String.class)));
   }
 
   /// Writes text.
@@ -135,7 +141,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, byte[] value) {
-    Targets.put(transport, noted(path(key)), value).requireOk();
+    write(KvCalls.put(transport, validKey(key), value, 0)).requireOk();
   }
 
   /// Writes a key that is deleted after the TTL. Consul does not support this.
@@ -147,9 +153,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid, or the TTL is not positive
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, Duration ttl) {
-    String target = path(key) + "?ttl=" + Durations.format(Arguments.requirePositive("ttl", ttl));
-    Targets.put(transport.requiring("expiring keys"), noted(target), value.getBytes(UTF_8))
-        .requireOk();
+    Request put =
+        KvCalls.put(transport.requiring("expiring keys"), validKey(key), value.getBytes(UTF_8), 0);
+    write(put.param("ttl", Durations.format(Arguments.requirePositive("ttl", ttl)))).requireOk();
   }
 
   /// Restarts the TTL of a key. Consul does not support this.
@@ -162,8 +168,8 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean renew(String key) {
-    String target = atEndpoint("kv-renew", path(key));
-    return Answer.to(transport.requiring("expiring keys").vital().put(target)).json().isTrue();
+    return Answer.to(KvCalls.renew(transport.requiring("expiring keys").vital(), validKey(key)))
+        .isTrue();
   }
 
   /// Writes a key unless it has changed.
@@ -177,9 +183,8 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean compareAndSet(String key, long modifyIndex, String value) {
-    return Targets.put(transport, noted(path(key) + "?cas=" + modifyIndex), value.getBytes(UTF_8))
-        .json()
-        .isTrue();
+    Request put = KvCalls.put(transport, validKey(key), value.getBytes(UTF_8), 0);
+    return write(put.param("cas", Long.toString(modifyIndex))).isTrue();
   }
 
   /// Returns the previous values of keys, which Consul does not support. Does not block.
@@ -196,7 +201,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void delete(String key) {
-    Answer.to(Targets.request(transport, "DELETE", noted(path(key)))).requireOk();
+    write(KvCalls.delete(transport, validKey(key))).requireOk();
   }
 
   /// Deletes all keys that start with the prefix.
@@ -208,8 +213,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public void deletePrefix(String prefix) {
-    Answer.to(Targets.request(transport, "DELETE", noted(prefixPath(prefix) + "?recurse")))
-        .requireOk();
+    write(KvCalls.delete(transport, validPrefix(prefix)).param("recurse", "")).requireOk();
   }
 
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
@@ -221,10 +225,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public void put(String key, String value, KvBinding binding) {
-    requireValid(Arguments.requireText("the key", key));
-    List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
-    Targets.put(agentsFor(operations), noted("/v1/txn"), Json.write(encode(operations)))
-        .requireOk();
+    List<KvOperation> operations =
+        List.of(KvOperation.put(validKey(key), value).withBinding(binding));
+    write(KvCalls.transaction(agentsFor(operations)).jsonBody(encode(operations))).requireOk();
   }
 
   /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
@@ -237,9 +240,9 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean bind(String key, KvBinding binding) {
-    String target = atEndpoint("kv-health", path(key));
     Agents agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
-    return Targets.put(agents, target, Json.write(binding.json())).json().isTrue();
+    return Answer.to(agents.put(KvCalls.healthPath(validKey(key))).jsonBody(binding.json()))
+        .isTrue();
   }
 
   /// Reports that a key with a [KvBinding#ttl] check is passing. Consul does not support this.
@@ -264,11 +267,8 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
-    String query = "?status=" + status.text() + "&note=" + Targets.encode(output);
-    Answer response =
-        Answer.to(
-            Targets.request(
-                withHealth().vital(), "PUT", atEndpoint("kv-heartbeat", path(key)) + query));
+    Request heartbeat = KvCalls.heartbeat(withHealth().vital(), validKey(key), status.text());
+    Answer response = Answer.to(heartbeat.param("note", output));
     if (response.status() == 404) {
       return false;
     }
@@ -288,7 +288,7 @@ public final class Kv {
   public Optional<KvHealth> health(String key) {
     return reads
         .requiring(KvBinding.FEATURE)
-        .get(atEndpoint("kv-health", path(key)))
+        .get(healthOf(transport, validKey(key)))
         .list(KvHealth::of)
         .stream()
         .findFirst();
@@ -310,8 +310,8 @@ public final class Kv {
     return reads
         .requiring(KvBinding.FEATURE)
         .watch(
-            atEndpoint("kv-health", path(key)),
-            json -> json.list(KvHealth::of).stream().findFirst(),
+            healthOf(transport, validKey(key)),
+            json -> Answer.each(json, KvHealth::of).stream().findFirst(),
             listener);
   }
 
@@ -327,7 +327,7 @@ public final class Kv {
   public List<KvHealth> listHealth(String prefix) {
     return reads
         .requiring(KvBinding.FEATURE)
-        .get(atEndpoint("kv-health", prefixPath(prefix)) + "?recurse")
+        .get(healthOf(transport, prefix).param("recurse", ""))
         .list(KvHealth::of);
   }
 
@@ -341,9 +341,9 @@ public final class Kv {
     return transport.requiring(KvBinding.FEATURE);
   }
 
-  /// Replaces `kv` in the path of a key or a prefix.
-  static String atEndpoint(String endpoint, String path) {
-    return "/v1/" + endpoint + path.substring("/v1/kv".length());
+  /// The read of the health of a key, or with a parameter, of a prefix.
+  static Request healthOf(Transport agents, String key) {
+    return agents.get(KvCalls.healthPath(validPrefix(key)));
   }
 
   /// Executes all operations atomically, or none if one of them fails.
@@ -402,7 +402,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
-    return reads.watch(path(key), Kv::first, listener);
+    return reads.watch(reads.key(key), Kv::first, listener);
   }
 
   /// Like [#watch], for all entries whose keys start with the prefix.
@@ -417,7 +417,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public Watch watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
-    return reads.watch(prefixPath(prefix) + "?recurse", Kv::entries, listener);
+    return reads.watch(reads.tree(prefix), Kv::entries, listener);
   }
 
   /// Reports the current entries below a prefix before it returns, and then every write once and in
@@ -434,7 +434,7 @@ public final class Kv {
   /// @throws IllegalArgumentException if the prefix is invalid
   /// @throws IllegalStateException if the client is closed
   public Watch stream(String prefix, Consumer<? super KvChanges> listener) {
-    return ChangeStream.ofKeys(reads, prefixPath(prefix) + "?recurse").start(listener);
+    return ChangeStream.ofKeys(reads, reads.tree(prefix)).start(listener);
   }
 
   /// Binds a record to the keys of a folder, and follows their changes. The component `maxItems`
@@ -522,59 +522,60 @@ public final class Kv {
         .orElse(agents);
   }
 
-  private static List<Object> encode(List<KvOperation> operations) {
-    return operations.stream().map(KvOperation::json).toList();
+  private static List<JsonObject> encode(List<KvOperation> operations) {
+    return KvCalls.parts(operations.stream().map(KvOperation::json).toList());
   }
 
-  private TxnResult execute(Agents agents, Object request, boolean conditional) {
-    Answer response = Targets.put(agents, noted("/v1/txn"), Json.write(request));
+  private TxnResult execute(Agents agents, Object body, boolean conditional) {
+    Answer response = write(KvCalls.transaction(agents).jsonBody(body));
     boolean rolledBack = response.status() == 409;
-    Json json = rolledBack ? Json.parse(response.body()) : response.json();
-    return new TxnResult(
-        !rolledBack && (!conditional || json.get("Succeeded").isTrue()),
-        json.get("Results").list(result -> new KvEntry(result.get("KV"))),
-        json.get("Errors")
-            .list(error ->
-                new TxnResult.Failure(
-                    (int) error.get("OpIndex").number(), error.get("What").text())));
+    if (!rolledBack) {
+      response.requireOk();
+    }
+    return Answer.parse(
+        response.body(),
+        json -> {
+          JsonObject result = JsonObject.expect(json);
+          return new TxnResult(
+              !rolledBack && (!conditional || result.isTrue("Succeeded")),
+              results(result),
+              Answer.each(
+                  result.get("Errors"),
+                  error ->
+                      new TxnResult.Failure((int) error.number("OpIndex"), error.text("What"))));
+        });
+  }
+
+  /// The entries in the result of a transaction.
+  static List<KvEntry> results(@Nullable Object json) {
+    return Answer.each(
+        JsonObject.expect(json).get("Results"), row -> new KvEntry(row.object("KV")));
   }
 
   static Optional<KvEntry> entry(Answer response) {
-    return first(Json.parse(response.listBody()));
+    return Answer.parse(response.listBody(), Kv::first);
   }
 
-  static Optional<KvEntry> first(Json list) {
+  static Optional<KvEntry> first(@Nullable Object list) {
     List<KvEntry> entries = entries(list);
     return entries.isEmpty() ? Optional.empty() : Optional.of(entries.getFirst());
   }
 
-  static List<KvEntry> entries(Json list) {
-    return list.list(KvEntry::new);
+  static List<KvEntry> entries(@Nullable Object list) {
+    return Answer.each(list, KvEntry::new);
   }
 
-  static String path(String key) {
-    return prefixPath(Arguments.requireText("the key", key));
-  }
-
-  static String prefixPath(String prefix) {
-    requireValid(prefix);
-    return "/v1/kv/" + Targets.encode(prefix);
+  static String validKey(String key) {
+    return validPrefix(Arguments.requireText("the key", key));
   }
 
   /// Agents and proxies normalize other paths, which would select other keys.
-  static boolean fitsInUrl(String prefix) {
-    if (prefix.startsWith("/") || prefix.contains("//")) {
-      return false;
-    }
-    String parts = prefix.indexOf('.') < 0 ? "" : "/" + prefix + "/";
-    return !parts.contains("/./") && !parts.contains("/../");
-  }
-
-  private static void requireValid(String prefix) {
-    if (!fitsInUrl(prefix)) {
+  static String validPrefix(String prefix) {
+    if (!KvCalls.fitsInPath(prefix)) {
       throw new IllegalArgumentException(
           "a key must not start with a slash or have a part that is empty, \".\" or \"..\": "
               + prefix);
     }
+    return prefix;
   }
 }

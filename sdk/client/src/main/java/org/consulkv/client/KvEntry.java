@@ -3,10 +3,11 @@ package org.consulkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.protocol.api.KvPair;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// A key with its value. It is immutable. No method blocks or throws.
@@ -18,20 +19,21 @@ public final class KvEntry {
   private final long createIndex;
   private final long modifyIndex;
 
-  KvEntry(Json json) {
-    key = json.get("Key").text();
-    value = json.get("Value").bytes();
-    flags = json.get("Flags").number();
-    session = json.get("Session").text();
-    createIndex = json.get("CreateIndex").number();
-    modifyIndex = json.get("ModifyIndex").number();
+  KvEntry(JsonObject json) {
+    KvPair pair = KvPair.of(json);
+    key = pair.key();
+    value = pair.value();
+    flags = pair.flags();
+    session = pair.session();
+    createIndex = pair.createIndex();
+    modifyIndex = pair.modifyIndex();
   }
 
   /// Returns the fields that the constructor reads.
   Map<String, Object> json() {
     return Map.of(
         "Key", key,
-        "Value", Base64.getEncoder().encodeToString(value),
+        "Value", value,
         "Flags", flags,
         "Session", session,
         "CreateIndex", createIndex,

@@ -5,6 +5,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.protocol.json.JsonObject;
 
 /// The health of a key.
 ///
@@ -29,8 +30,8 @@ public record KvHealth(
       return name().toLowerCase(Locale.ROOT);
     }
 
-    static Status of(Json json) {
-      return switch (json.get("Status").text()) {
+    static Status of(JsonObject json) {
+      return switch (json.text("Status")) {
         case "passing" -> PASSING;
         case "warning" -> WARNING;
         default -> CRITICAL;
@@ -61,21 +62,17 @@ public record KvHealth(
     return status == Status.CRITICAL && !starting;
   }
 
-  static KvHealth of(Json json) {
+  static KvHealth of(JsonObject json) {
     return new KvHealth(
-        json.get("Key").text(),
+        json.text("Key"),
         Status.of(json),
-        time(json.get("Since").text()),
-        json.get("Checks").list(KvHealth::check),
-        json.get("Starting").isTrue());
+        time(json.text("Since")),
+        json.objects("Checks").stream().map(KvHealth::check).toList(),
+        json.isTrue("Starting"));
   }
 
-  private static Check check(Json json) {
-    return new Check(
-        json.get("Node").text(),
-        json.get("CheckID").text(),
-        Status.of(json),
-        json.get("Output").text());
+  private static Check check(JsonObject json) {
+    return new Check(json.text("Node"), json.text("CheckID"), Status.of(json), json.text("Output"));
   }
 
   static Optional<Instant> time(String text) {

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails
 /// with status 400 without it, and with 410 if the history does not reach back far enough.
@@ -70,7 +73,7 @@ public final class KvHistory {
   /// @throws IllegalStateException if the client is closed
   public Map<Long, String> authors(String prefix, int limit) {
     return readChanges(prefix, limit)
-        .list(json -> Map.entry(json.get("Index").number(), json.get("Author").text()))
+        .list(json -> Map.entry(json.number("Index"), json.text("Author")))
         .stream()
         .filter(author -> !author.getValue().isEmpty())
         .collect(
@@ -80,8 +83,8 @@ public final class KvHistory {
   }
 
   private Answer readChanges(String prefix, int limit) {
-    String path = Kv.atEndpoint("kv-history", Kv.prefixPath(prefix));
-    return reads.get(path + "?recurse&limit=" + limit);
+    Request read = KvCalls.history(reads.transport(), Kv.validPrefix(prefix));
+    return reads.get(read.param("recurse", "").param("limit", Integer.toString(limit)));
   }
 
   /// Returns the entry of a key as it was this long ago, if it existed.
@@ -94,8 +97,8 @@ public final class KvHistory {
   /// @throws IllegalArgumentException if the key is invalid, or the age is not positive
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, Duration age) {
-    return Kv.entry(
-        reads.get(Kv.path(key) + "?at=" + Durations.format(Arguments.requirePositive("age", age))));
+    String point = Durations.format(Arguments.requirePositive("age", age));
+    return Kv.entry(reads.get(reads.key(key).param("at", point)));
   }
 
   /// Returns the entry of a key as it was at an index, if it existed.
@@ -108,17 +111,17 @@ public final class KvHistory {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key, long index) {
-    return Kv.entry(reads.get(Kv.path(key) + "?at=" + index));
+    return Kv.entry(reads.get(reads.key(key).param("at", Long.toString(index))));
   }
 
-  private static Change change(Json json) {
+  private static Change change(JsonObject json) {
     return new Change(
-        json.get("Key").text(),
-        json.get("Index").number(),
-        KvHealth.time(json.get("Time").text()).orElse(Instant.EPOCH),
-        json.get("AccessorID").text(),
-        json.get("Message").text(),
-        json.get("Change").text().equals("created"),
-        json.get("Deleted").isTrue() ? Optional.empty() : Optional.of(new KvEntry(json.get("KV"))));
+        json.text("Key"),
+        json.number("Index"),
+        KvHealth.time(json.text("Time")).orElse(Instant.EPOCH),
+        json.text("AccessorID"),
+        json.text("Message"),
+        json.text("Change").equals("created"),
+        json.isTrue("Deleted") ? Optional.empty() : Optional.of(new KvEntry(json.object("KV"))));
   }
 }

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.json.JsonObject;
 
 /// One operation of a transaction. It is immutable.
 ///
@@ -22,17 +25,19 @@ import java.util.Optional;
 /// ```
 public final class KvOperation {
   private final String verb;
+  private final String key;
   private final Map<String, Object> fields;
   private final boolean dependsOnAgent;
 
-  private KvOperation(String verb, Map<String, Object> fields, boolean dependsOnAgent) {
+  private KvOperation(String verb, String key, Map<String, Object> fields, boolean dependsOnAgent) {
     this.verb = verb;
+    this.key = Objects.requireNonNull(key, "key");
     this.fields = fields;
     this.dependsOnAgent = dependsOnAgent;
   }
 
   private static KvOperation of(String verb, String key) {
-    return new KvOperation(verb, Map.of("Verb", verb, "Key", key), false);
+    return new KvOperation(verb, key, Map.of(), false);
   }
 
   /// Reads a key; fails if it does not exist.
@@ -117,8 +122,10 @@ public final class KvOperation {
     return boundTo(binding);
   }
 
-  Object json() {
-    return Map.of("KV", fields);
+  JsonObject json() {
+    JsonObject operation = KvCalls.operation(verb, key);
+    fields.forEach(operation::put);
+    return operation;
   }
 
   /// The extension of consul-kv that this operation needs.
@@ -137,7 +144,8 @@ public final class KvOperation {
   }
 
   private KvOperation boundTo(KvBinding binding) {
-    return new KvOperation(verb, with("Binding", binding.json()).fields, binding.dependsOnAgent());
+    return new KvOperation(
+        verb, key, with("Binding", binding.json()).fields, binding.dependsOnAgent());
   }
 
   private void requirePut() {
@@ -149,6 +157,6 @@ public final class KvOperation {
   private KvOperation with(String name, Object value) {
     Map<String, Object> changed = new HashMap<>(fields);
     changed.put(name, value);
-    return new KvOperation(verb, changed, dependsOnAgent);
+    return new KvOperation(verb, key, changed, dependsOnAgent);
   }
 }

@@ -1,5 +1,6 @@
 package org.consulkv.client;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The keys below several prefixes, read as one state of the store. A transaction that writes to
@@ -39,8 +43,7 @@ public final class KvPrefixes {
 
   private final Reads reads;
   private final List<String> prefixes;
-  private final List<String> targets;
-  private final byte[] transaction;
+  private final List<Request> targets;
 
   KvPrefixes(Reads reads, List<String> prefixes) {
     if (prefixes.isEmpty()) {
@@ -48,9 +51,7 @@ public final class KvPrefixes {
     }
     this.reads = reads;
     this.prefixes = prefixes.stream().distinct().toList();
-    targets = this.prefixes.stream().map(KvPrefixes::target).toList();
-    transaction =
-        Json.write(this.prefixes.stream().map(it -> KvOperation.list(it).json()).toList());
+    targets = this.prefixes.stream().map(reads::tree).toList();
   }
 
   /// Returns the entries, ordered by key. Blocks for one request, and for several in an outage.
@@ -138,7 +139,7 @@ public final class KvPrefixes {
               .filter(entry -> prefixes.stream().anyMatch(entry.key()::startsWith))
               .map(entry -> Map.of("KV", entry.json()))
               .toList();
-      byte[] body = Json.write(Map.of("Results", rows));
+      byte[] body = JsonWriter.compact(Map.of("Results", rows)).getBytes(StandardCharsets.UTF_8);
       directory.save(stateName(label), new QueryWatch.Result(snapshot.index(), body, ""));
     }
   }
@@ -153,25 +154,24 @@ public final class KvPrefixes {
   }
 
   private String stateName(String label) {
-    return label + String.join(" ", targets);
+    return label + targets.stream().map(StateDirectory::nameOf).collect(Collectors.joining(" "));
   }
 
   /// @param index that of a change that the result includes
   private KvSnapshot current(Duration limit, long index) {
-    String target = reads.consistency() == Consistency.CONSISTENT ? "?consistent" : "";
-    Answer response =
-        Answer.to(
-            Targets.request(reads.transport().withTimeout(limit), "PUT", "/v1/txn" + target)
-                .body(transaction)
-                .repeatable());
+    Request read =
+        KvCalls.transaction(
+            reads.transport().withTimeout(limit),
+            prefixes.stream().map(it -> KvOperation.list(it).json()).toList());
+    read.paramIf(reads.consistency() == Consistency.CONSISTENT, "consistent", "");
+    Answer response = Answer.to(read.repeatable());
     response.requireOk();
     return parse(response.body(), index, false);
   }
 
   /// The response to a transaction has no index of its own.
   private static KvSnapshot parse(byte[] results, long minIndex, boolean isSaved) {
-    List<KvEntry> entries =
-        byKey(Json.parse(results).get("Results").list(row -> new KvEntry(row.get("KV"))));
+    List<KvEntry> entries = byKey(Answer.parse(results, Kv::results));
     long index = entries.stream().mapToLong(KvEntry::modifyIndex).reduce(minIndex, Math::max);
     return new KvSnapshot(entries, index, isSaved);
   }
@@ -180,7 +180,7 @@ public final class KvPrefixes {
   private KvSnapshot stale(@Nullable KvSnapshot saved) {
     List<KvEntry> entries = new ArrayList<>();
     long index = 0;
-    for (String target : targets) {
+    for (Request target : targets) {
       Answer response = reads.with(Consistency.STALE).get(target);
       entries.addAll(response.list(KvEntry::new));
       index = Math.max(index, response.index());
@@ -210,11 +210,11 @@ public final class KvPrefixes {
     Map<String, String> missingByFolder = new TreeMap<>();
     previous.stream()
         .map(KvEntry::key)
-        .filter(key -> !present.contains(key) && Kv.fitsInUrl(key))
+        .filter(key -> !present.contains(key) && KvCalls.fitsInPath(key))
         .forEach(
             key -> missingByFolder.putIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), key));
     for (String key : missingByFolder.values().stream().limit(MAX_PROBES).toList()) {
-      Answer response = Targets.get(reads.transport(), consistency.apply(Kv.path(key)));
+      Answer response = Answer.to(consistency.apply(reads.key(key), reads.transport()));
       if (response.status() == 403) {
         return Optional.of(new Doubt("the token may no longer read the key " + key, true));
       }
@@ -229,7 +229,7 @@ public final class KvPrefixes {
   private record Doubt(String message, boolean isLasting) {}
 
   private boolean hidesKeys(String prefix) {
-    return Targets.get(reads.transport(), Consistency.STALE.apply(target(prefix))).isFiltered();
+    return Answer.to(reads.tree(prefix).param("stale", "")).isFiltered();
   }
 
   /// Finds what [#hidesKeys] cannot: agents omit that header if the request has no token, and
@@ -238,23 +238,17 @@ public final class KvPrefixes {
   /// @return true also if the agent cannot say, as without ACLs
   private boolean mayReadAny() {
     Agents transport = reads.transport();
-    byte[] checks =
-        Json.write(
-            prefixes.stream()
-                .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
-                .toList());
+    var checks =
+        prefixes.stream()
+            .map(it -> Map.of("Resource", "key", "Segment", it, "Access", "read"))
+            .toList();
     Answer response =
-        Answer.to(transport.post("/v1/internal/acl/authorize").body(checks).repeatable());
-    return response.status() != 200
-        || response.list(check -> check.get("Allow").isTrue()).contains(true);
+        Answer.to(transport.post("/v1/internal/acl/authorize").jsonBody(checks).repeatable());
+    return response.status() != 200 || response.list(check -> check.isTrue("Allow")).contains(true);
   }
 
   private static ConsulException denied(String message) {
     return new ConsulException(ConsulException.Kind.DENIED, message, null);
-  }
-
-  private static String target(String prefix) {
-    return Kv.prefixPath(prefix) + "?recurse";
   }
 
   /// Sorts entries, and drops the repetitions that overlapping prefixes cause.
@@ -291,8 +285,7 @@ public final class KvPrefixes {
 
     void step(Background.Task self) {
       for (; started < targets.size(); started++) {
-        String target = targets.get(started);
-        var watch = new QueryWatch<>(reads.withoutState(), target, Kv::entries);
+        var watch = new QueryWatch<>(reads.withoutState(), targets.get(started), Kv::entries);
         watch.start(_ -> {
           indexes.put(watch, watch.state().result().index());
           self.wake();

@@ -13,6 +13,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Presents the latest certificate of a service. A handshake asks for the key and the chain
@@ -26,10 +27,10 @@ final class LeafKeyManager extends X509ExtendedKeyManager {
   private long latest;
 
   record Leaf(List<X509Certificate> chain, PrivateKey key) {
-    static Leaf of(Json json) {
+    static Leaf of(JsonObject json) {
       try {
-        List<X509Certificate> chain = Pem.certificates(json.get("CertPEM").text());
-        return new Leaf(chain, Pem.key(json.get("PrivateKeyPEM").text(), chain.get(0)));
+        List<X509Certificate> chain = Pem.certificates(json.text("CertPEM"));
+        return new Leaf(chain, Pem.key(json.text("PrivateKeyPEM"), chain.get(0)));
       } catch (GeneralSecurityException e) {
         throw ConsulException.malformed("invalid leaf certificate", e);
       }

@@ -2,6 +2,7 @@ package org.consulkv.client;
 
 import java.util.Comparator;
 import java.util.List;
+import org.consulkv.protocol.json.JsonObject;
 
 /// An instance in the list of a balancer, with what is needed to find out why it has left.
 ///
@@ -12,11 +13,11 @@ record ListedInstance(ServiceInstance instance, String node, boolean hasAgent)
   private static final String AGENT_CHECK = "serfHealth";
 
   /// @param health an element of `/v1/health/service`
-  static ListedInstance of(Json health) {
+  static ListedInstance of(JsonObject health) {
     return new ListedInstance(
         Services.instance(health),
-        health.get("Node").get("Node").text(),
-        health.get("Checks").list(ListedInstance::isOfAgent).contains(true));
+        health.object("Node").text("Node"),
+        health.objects("Checks").stream().anyMatch(ListedInstance::isOfAgent));
   }
 
   /// Unique in the datacenter.
@@ -26,17 +27,15 @@ record ListedInstance(ServiceInstance instance, String node, boolean hasAgent)
 
   /// Whether the checks of an instance or a key show no fault of its own. Those of a key are
   /// missing after their agent has left.
-  static boolean onlyAgentFails(Json checks) {
-    List<Json> failing =
-        checks.list(it -> it).stream()
-            .filter(it -> !it.get("Status").text().equals("passing"))
-            .toList();
+  static boolean onlyAgentFails(JsonObject row) {
+    List<JsonObject> failing =
+        row.objects("Checks").stream().filter(it -> !it.text("Status").equals("passing")).toList();
     return !failing.isEmpty()
-        && failing.stream().allMatch(it -> isOfAgent(it) || it.get("Missing").isTrue());
+        && failing.stream().allMatch(it -> isOfAgent(it) || it.isTrue("Missing"));
   }
 
-  private static boolean isOfAgent(Json check) {
-    return check.get("CheckID").text().equals(AGENT_CHECK);
+  private static boolean isOfAgent(JsonObject check) {
+    return check.text("CheckID").equals(AGENT_CHECK);
   }
 
   @Override

@@ -113,7 +113,7 @@ public final class Locks {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<String> holder(String key) {
-    return leader(Kv.entry(Targets.get(transport, Kv.path(key)))).map(Leader::value);
+    return leader(Kv.entry(Answer.to(reads.key(key)))).map(Leader::value);
   }
 
   /// Reports the holder of a lock before it returns, and then each new one from another thread;
@@ -129,7 +129,7 @@ public final class Locks {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Watch watchLeader(String key, Consumer<? super Optional<Leader>> listener) {
-    return reads.watch(Kv.path(key), json -> leader(Kv.first(json)), listener);
+    return reads.watch(reads.key(key), json -> leader(Kv.first(json)), listener);
   }
 
   /// Returns a semaphore whose keys are below a prefix. It has the settings of this object, and
@@ -171,7 +171,7 @@ public final class Locks {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed, also during the wait
   public Optional<FencedLock> tryAcquire(String key, Duration wait) throws InterruptedException {
-    Kv.path(key); // refuses an invalid one
+    Kv.validKey(key);
     return tryAcquire(
         new Mutex(requests(transport), requests(transport.vital()), lockSettings(), key),
         key,
@@ -373,7 +373,7 @@ public final class Locks {
     /// @throws IllegalStateException if the holders use another number of permits, the prefix has a
     ///   lock that is not a semaphore, or the client is closed
     public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
-      Kv.prefixPath(Arguments.requireText("the prefix", prefix)); // refuses an invalid one
+      Kv.validPrefix(Arguments.requireText("the prefix", prefix));
       Contender contender =
           new Permit(
               requests(transport), requests(transport.vital()), lockSettings(), prefix, permits);

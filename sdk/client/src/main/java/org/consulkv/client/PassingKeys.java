@@ -8,6 +8,9 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Request;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the keys whose checks all pass, including those without checks. A key that becomes
 /// unhealthy looks deleted, and one that recovers looks written.
@@ -43,7 +46,7 @@ public final class PassingKeys {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Optional<KvEntry> get(String key) {
-    return Kv.entry(reads.get(passing(Kv.path(key))));
+    return Kv.entry(reads.get(passing(Kv.validKey(key))));
   }
 
   /// Returns the passing entries whose keys start with the prefix, ordered by key.
@@ -72,7 +75,7 @@ public final class PassingKeys {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
-    return reads.watch(passing(Kv.path(key)), Kv::first, listener);
+    return reads.watch(passing(Kv.validKey(key)), Kv::first, listener);
   }
 
   /// Like [Kv#watchPrefix], for the passing keys.
@@ -132,26 +135,24 @@ public final class PassingKeys {
   /// @throws IllegalArgumentException if the prefix is empty or invalid
   /// @throws IllegalStateException if the client is closed
   public LoadBalancer balancer(String prefix, LoadBalancer.Options options) {
-    Function<Json, List<ListedInstance>> parse =
+    Function<@Nullable Object, List<ListedInstance>> parse =
         json ->
             Kv.entries(json).stream()
                 .flatMap(entry -> instance(prefix, entry).stream())
                 .map(it -> new ListedInstance(it, "", true))
                 .toList();
-    String target = tree(Arguments.requireText("the prefix", prefix));
+    Request read = tree(Arguments.requireText("the prefix", prefix));
     var source =
-        new Watches.Source(reads, prefix, target, parse, departed -> mayServe(prefix, departed));
+        new Watches.Source(reads, prefix, read, parse, departed -> mayServe(prefix, departed));
     return new LoadBalancer(source, List.of(), options);
   }
 
   private List<ListedInstance> mayServe(String prefix, List<ListedInstance> departed) {
     Set<String> withoutAgent =
         reads
-            .getSoon(Kv.atEndpoint("kv-health", Kv.prefixPath(prefix)) + "?recurse")
-            .list(row -> row)
+            .getSoon(Kv.healthOf(reads.transport(), prefix).param("recurse", ""))
+            .list(row -> ListedInstance.onlyAgentFails(row) ? row.text("Key") : "")
             .stream()
-            .filter(row -> ListedInstance.onlyAgentFails(row.get("Checks")))
-            .map(row -> row.get("Key").text())
             .collect(Collectors.toSet());
     return departed.stream().filter(it -> withoutAgent.contains(it.instance().id())).toList();
   }
@@ -166,11 +167,11 @@ public final class PassingKeys {
     return Optional.of(ServiceInstance.of(prefix, host, port).withId(entry.key()));
   }
 
-  private static String tree(String prefix) {
-    return passing(Kv.prefixPath(prefix)) + "&recurse";
+  private Request tree(String prefix) {
+    return passing(Kv.validPrefix(prefix)).param("recurse", "");
   }
 
-  private static String passing(String path) {
-    return path + "?passing";
+  private Request passing(String key) {
+    return KvCalls.get(reads.transport(), key).param("passing", "");
   }
 }

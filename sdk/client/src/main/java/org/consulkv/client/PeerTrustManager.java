@@ -19,6 +19,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Verifies that the other side of a connection is a service of this cluster, and then whether it
 /// is an acceptable one.
@@ -35,17 +36,17 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
 
   /// @param validator the JDK's validation of certificate paths
   record Roots(String trustDomain, X509TrustManager validator) {
-    static Roots of(Json json) {
+    static Roots of(JsonObject json) {
       try {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        for (String pem : json.get("Roots").list(root -> root.get("RootCert").text())) {
+        for (String pem : Answer.each(json.get("Roots"), root -> root.text("RootCert"))) {
           store.setCertificateEntry("root-" + store.size(), Pem.certificates(pem).get(0));
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         return new Roots(
-            json.get("TrustDomain").text(), (X509TrustManager) factory.getTrustManagers()[0]);
+            json.text("TrustDomain"), (X509TrustManager) factory.getTrustManagers()[0]);
       } catch (GeneralSecurityException | IOException e) {
         throw ConsulException.malformed("invalid root certificate", e);
       }

@@ -40,8 +40,9 @@ final class QueryWatch<T> implements Watch {
 
   private final Reads reads;
   private final Agents transport;
+  private final Request read;
   private final String target;
-  private final Function<Json, T> parse;
+  private final Function<@Nullable Object, T> parse;
 
   /// False for the data of the agent itself, which has no stale form and may contain private keys.
   private final boolean isReplicated;
@@ -62,11 +63,12 @@ final class QueryWatch<T> implements Watch {
   record State<T>(Result result, T value) {}
 
   /// Reads the first result.
-  QueryWatch(Reads reads, String target, Function<Json, T> parse) {
-    this.isReplicated = !target.startsWith("/v1/agent/");
+  QueryWatch(Reads reads, Request read, Function<@Nullable Object, T> parse) {
+    this.isReplicated = !read.path().startsWith("/v1/agent/");
     this.reads = isReplicated ? reads : reads.withoutState();
     this.transport = reads.transport().watching();
-    this.target = target;
+    this.read = read;
+    this.target = StateDirectory.nameOf(read);
     this.parse = parse;
     cursor.useToken(transport.token());
     Optional.ofNullable(this.reads.state())
@@ -75,7 +77,7 @@ final class QueryWatch<T> implements Watch {
         .ifPresent(this::accept);
     savedValue = state == null ? null : value();
     try {
-      stale = !(isReplicated ? readFirst() : acceptCurrent(Targets.get(reads.transport(), target)));
+      stale = !(isReplicated ? readFirst() : acceptCurrent(Answer.to(read.via(reads.transport()))));
       if (stale) {
         reads.reportStale(target);
       } else {
@@ -157,10 +159,11 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the result is current.
   private boolean readFirst() {
-    String ordinary = reads.consistency().apply(target);
     return reads.first(
-        target,
-        limit -> acceptCurrent(Targets.get(reads.transport().withTimeout(limit), ordinary)),
+        read,
+        limit ->
+            acceptCurrent(
+                Answer.to(reads.consistency().apply(read, reads.transport().withTimeout(limit)))),
         response -> {
           acceptUnlessOlder(response);
           return false;
@@ -197,7 +200,7 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryStale() {
-    Answer response = Targets.get(transport, Consistency.STALE.apply(target));
+    Answer response = Answer.to(Consistency.STALE.apply(read, transport));
     acceptUnlessOlder(response);
     if (response.hasLeader()) {
       cursor.reset();
@@ -209,7 +212,7 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
-    Request query = Targets.request(transport, "GET", reads.consistency().apply(target));
+    Request query = reads.consistency().apply(read, transport);
     try {
       stale = !acceptCurrent(new Answer(cursor.send(query, WAIT)));
     } catch (InterruptedException e) {
@@ -231,7 +234,7 @@ final class QueryWatch<T> implements Watch {
       return true;
     }
     if (!acceptUnlessOlder(response) && response.hasLeader()) {
-      accept(Targets.get(transport, Consistency.CONSISTENT.apply(target)));
+      accept(Answer.to(Consistency.CONSISTENT.apply(read, transport)));
       cursor.answered(state().result().index());
     }
     return response.hasLeader();
@@ -254,7 +257,7 @@ final class QueryWatch<T> implements Watch {
   }
 
   private void accept(Result next) {
-    state = new State<>(next, parse.apply(Json.parse(next.body())));
+    state = new State<>(next, Answer.parse(next.body(), parse));
   }
 
   private boolean mayBeStale() {

@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and watches with one consistency.
@@ -26,6 +28,20 @@ record Reads(
   /// A server holds a read for about 7 s while it has no leader. An application must start sooner.
   static final Duration START_LIMIT = Duration.ofMillis(1500);
 
+  /// The read of a key.
+  ///
+  /// @throws IllegalArgumentException if the key is invalid
+  Request key(String key) {
+    return KvCalls.get(transport, Kv.validKey(key));
+  }
+
+  /// The read of the entries below a prefix.
+  ///
+  /// @throws IllegalArgumentException if the prefix is invalid
+  Request tree(String prefix) {
+    return KvCalls.list(transport, Kv.validPrefix(prefix));
+  }
+
   Reads with(Consistency other) {
     return new Reads(transport, background, other, state, wasLeaderless, watches);
   }
@@ -39,25 +55,25 @@ record Reads(
     return new Reads(transport, background, consistency, null, wasLeaderless, watches);
   }
 
-  Answer get(String target) {
-    return warnIfHidden(Targets.get(transport, consistency.apply(target)));
+  Answer get(Request read) {
+    return warnIfHidden(Answer.to(consistency.apply(read, transport)));
   }
 
   /// A read that callers wait for, and that is worth less than a long delay.
-  Answer getSoon(String target) {
+  Answer getSoon(Request read) {
     Duration limit = Collections.min(List.of(START_LIMIT, transport.timeout()));
-    return Targets.get(transport.withTimeout(limit), consistency.apply(target));
+    return Answer.to(consistency.apply(read, transport.withTimeout(limit)));
   }
 
-  <T> Watch watch(String target, Function<Json, T> parse, Consumer<? super T> listener) {
-    return new QueryWatch<>(this, target, parse).start(listener);
+  <T> Watch watch(Request read, Function<@Nullable Object, T> parse, Consumer<? super T> listener) {
+    return new QueryWatch<>(this, read, parse).start(listener);
   }
 
   /// Reports an empty list that may only look empty to this token.
   Answer warnIfHidden(Answer response) {
     String note = response.hiddenNote();
     if (!note.isEmpty() && response.isEmptyList()) {
-      String call = "GET " + response.response().request().path();
+      String call = response.response().request().describe();
       background.reportOnce(new ConsulException(Kind.DENIED, call + " found nothing" + note, null));
     }
     return response;
@@ -67,8 +83,8 @@ record Reads(
   /// that of a stale read.
   ///
   /// @param current gets the current state within a time
-  /// @param stale converts the response to a stale read of the target
-  <R> R first(String target, Function<Duration, R> current, Function<Answer, R> stale) {
+  /// @param stale converts the response to the stale form of the read
+  <R> R first(Request read, Function<Duration, R> current, Function<Answer, R> stale) {
     if (consistency != Consistency.DEFAULT) {
       return current.apply(transport.timeout());
     }
@@ -79,7 +95,7 @@ record Reads(
         e.requireTransient();
       }
     }
-    Answer response = with(Consistency.STALE).get(target);
+    Answer response = with(Consistency.STALE).get(read);
     boolean isLeaderless = !response.hasRecentLeader();
     wasLeaderless.set(isLeaderless);
     try {

@@ -6,11 +6,13 @@ import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate of a service and the roots of its cluster, for mutual TLS. Both are watched, so
@@ -44,9 +46,15 @@ public final class ServiceIdentity implements AutoCloseable {
     keys = new LeafKeyManager();
     rootsWatch =
         reads.watch(
-            "/v1/agent/connect/ca/roots", PeerTrustManager.Roots::of, newer -> roots = newer);
+            transport.get("/v1/agent/connect/ca/roots"),
+            json -> PeerTrustManager.Roots.of(JsonObject.expect(json)),
+            newer -> roots = newer);
     try {
-      leafWatch = reads.watch(leaf, LeafKeyManager.Leaf::of, keys::update);
+      leafWatch =
+          reads.watch(
+              transport.get(leaf),
+              json -> LeafKeyManager.Leaf.of(JsonObject.expect(json)),
+              keys::update);
     } catch (Throwable e) {
       rootsWatch.close();
       throw e;
@@ -106,15 +114,15 @@ public final class ServiceIdentity implements AutoCloseable {
             .formatHex(certificate.getSerialNumber().toByteArray())
             .replaceFirst("^00:", "");
     try {
-      byte[] question =
-          Json.write(
-              Map.of("Target", service, "ClientCertURI", peer.uri(), "ClientCertSerial", serial));
-      Json decision =
-          Answer.to(transport.post("/v1/agent/connect/authorize").body(question).repeatable())
-              .json();
-      if (!decision.get("Authorized").isTrue()) {
+      var question =
+          Map.of("Target", service, "ClientCertURI", peer.uri(), "ClientCertSerial", serial);
+      Optional<String> refusal =
+          Answer.to(transport.post("/v1/agent/connect/authorize").jsonBody(question).repeatable())
+              .object(it ->
+                  it.isTrue("Authorized") ? Optional.empty() : Optional.of(it.text("Reason")));
+      if (refusal.isPresent()) {
         throw new CertificateException(
-            peer.service() + " may not call " + service + ": " + decision.get("Reason").text());
+            peer.service() + " may not call " + service + ": " + refusal.get());
       }
     } catch (ConsulException | IllegalStateException e) {
       throw new CertificateException("cannot check the intentions: " + e.getMessage(), e);

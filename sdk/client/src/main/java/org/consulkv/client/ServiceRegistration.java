@@ -3,7 +3,6 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -390,7 +389,7 @@ final class ServiceRegistration implements Registration {
   }
 
   private JsonObject definition(String notes) {
-    Map<String, Object> service = new HashMap<>();
+    var service = new JsonObject();
     service.put("ID", instance.id());
     service.put("Name", instance.name());
     service.put("Address", instance.host());
@@ -424,7 +423,7 @@ final class ServiceRegistration implements Registration {
     if (!instance.region().isEmpty() || !instance.zone().isEmpty()) {
       service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
     }
-    return Json.object(service).fields();
+    return service;
   }
 
   private Map<String, Object> definition(HttpCheck check) {

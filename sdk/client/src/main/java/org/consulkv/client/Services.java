@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.protocol.http.PercentEncoding;
+import org.consulkv.protocol.api.HealthCalls;
+import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.json.JsonObject;
 
 /// Registers and discovers services.
 ///
@@ -26,6 +29,8 @@ import org.consulkv.protocol.http.PercentEncoding;
 ///
 /// Threading: thread-safe.
 public final class Services {
+  static final String NAMES = "/v1/catalog/services";
+
   private final Reads reads;
 
   /// Empty for that of the client.
@@ -131,7 +136,8 @@ public final class Services {
   /// @throws IllegalArgumentException if the name of the service is empty
   public Watch watch(
       String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
-    return reads.watch(target(service, tags), json -> json.list(Services::instance), listener);
+    return reads.watch(
+        target(service, tags), json -> Answer.each(json, Services::instance), listener);
   }
 
   /// Reports the healthy instances with all these tags before it returns, and then those that are
@@ -154,8 +160,8 @@ public final class Services {
   /// @throws ConsulException if the first request fails, and no state directory has the names
   public Watch watchNames(Consumer<? super List<String>> listener) {
     return reads.watch(
-        inDatacenter("/v1/catalog/services"),
-        json -> json.names().stream().sorted().toList(),
+        inDatacenter(reads.transport().get(NAMES)),
+        json -> List.copyOf(JsonObject.expect(json).sortedNames()),
         listener);
   }
 
@@ -233,7 +239,7 @@ public final class Services {
         reads,
         service,
         target(service),
-        json -> json.list(ListedInstance::of),
+        json -> Answer.each(json, ListedInstance::of),
         departed -> mayServe(service, departed));
   }
 
@@ -243,63 +249,56 @@ public final class Services {
     if (departed.stream().noneMatch(ListedInstance::hasAgent)) {
       return List.of();
     }
-    Map<ServiceChanges.Id, Json> registered = new HashMap<>();
+    Map<ServiceChanges.Id, Boolean> lacksOnlyAgent = new HashMap<>();
     reads
-        .getSoon(inDatacenter("/v1/health/service/" + PercentEncoding.segment(service)))
-        .list(row -> row)
-        .forEach(row -> registered.put(ListedInstance.of(row).id(), row));
+        .getSoon(inDatacenter(HealthCalls.service(reads.transport(), service)))
+        .list(row -> Map.entry(ListedInstance.of(row).id(), ListedInstance.onlyAgentFails(row)))
+        .forEach(row -> lacksOnlyAgent.put(row.getKey(), row.getValue()));
     Map<String, Boolean> hasLeft = new HashMap<>();
     return departed.stream()
         .filter(ListedInstance::hasAgent)
-        .filter(it -> {
-          Json row = registered.get(it.id());
-          return row != null
-              ? ListedInstance.onlyAgentFails(row.get("Checks"))
-              : hasLeft.computeIfAbsent(it.node(), this::hasLeft);
-        })
+        .filter(it ->
+            Objects.requireNonNullElseGet(
+                lacksOnlyAgent.get(it.id()),
+                () -> hasLeft.computeIfAbsent(it.node(), this::hasLeft)))
         .toList();
   }
 
   private boolean hasLeft(String node) {
-    return reads
-        .getSoon(inDatacenter("/v1/health/node/" + PercentEncoding.segment(node)))
-        .isEmptyList();
+    return reads.getSoon(inDatacenter(HealthCalls.node(reads.transport(), node))).isEmptyList();
   }
 
-  private String target(String service, String... tags) {
-    return inDatacenter(
-        "/v1/health/service/"
-            + PercentEncoding.segment(Arguments.requireText("the service", service))
-            + "?passing"
-            + Stream.of(tags)
-                .map(tag -> "&tag=" + Targets.encode(tag))
-                .collect(Collectors.joining()));
+  private Request target(String service, String... tags) {
+    Arguments.requireText("the service", service);
+    Request read = HealthCalls.service(reads.transport(), service).param("passing", "");
+    Stream.of(tags).forEach(tag -> read.param("tag", tag));
+    return inDatacenter(read);
   }
 
-  private String inDatacenter(String target) {
-    return datacenter.isEmpty()
-        ? target
-        : Targets.withQuery(target, "dc=" + Targets.encode(datacenter));
+  private Request inDatacenter(Request read) {
+    read.paramIfGiven("dc", datacenter);
+    return read;
   }
 
-  static ServiceInstance instance(Json health) {
-    Json service = health.get("Service");
-    String host = service.get("Address").text();
-    long weight = service.get("Weights").get("Passing").number();
+  static ServiceInstance instance(JsonObject health) {
+    JsonObject service = health.object("Service");
+    String host = service.text("Address");
+    long weight = service.object("Weights").number("Passing");
+    JsonObject meta = service.object("Meta");
     Map<String, Integer> ports = new HashMap<>();
-    for (Json port : service.get("Ports").list(each -> each)) {
-      ports.put(port.get("Name").text(), (int) port.get("Port").number());
+    for (JsonObject port : service.objects("Ports")) {
+      ports.put(port.text("Name"), (int) port.number("Port"));
     }
     return new ServiceInstance(
-        service.get("Service").text(),
-        service.get("ID").text(),
-        host.isEmpty() ? health.get("Node").get("Address").text() : host,
-        (int) service.get("Port").number(),
-        service.get("Tags").list(Json::text),
-        service.get("Meta").strings(),
+        service.text("Service"),
+        service.text("ID"),
+        host.isEmpty() ? health.object("Node").text("Address") : host,
+        (int) service.number("Port"),
+        JsonObject.expectList(service.get("Tags"), String.class),
+        meta.names().stream().collect(Collectors.toMap(name -> name, meta::text)),
         ports,
-        service.get("Locality").get("Region").text(),
-        service.get("Locality").get("Zone").text(),
+        service.object("Locality").text("Region"),
+        service.object("Locality").text("Zone"),
         (int) Math.max(1, Math.min(weight, ServiceInstance.MAX_WEIGHT)));
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,7 +14,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
+import org.consulkv.net.PercentEscapes;
+import org.consulkv.protocol.http.Request;
 
 /// Keeps the last result of each watch in a file. A file has a line with the checksum of its query
 /// and its rest, a line with the index, and the result. Failures are reported, and never thrown.
@@ -78,6 +82,27 @@ final class StateDirectory {
       onError.accept(
           new UncheckedIOException("cannot save the state in " + directory + ": " + e, e));
     }
+  }
+
+  /// The name of a read's result, such as `/v1/kv/app/?recurse`. The names of files derive from it,
+  /// so its encoding is fixed, whatever the request uses.
+  static String nameOf(Request read) {
+    String path = read.path();
+    var name = new StringJoiner("&", (path.startsWith("/v1/kv") ? recode(path) : path) + "?", "");
+    for (String parameter : read.params()) {
+      String[] parts = parameter.replace('+', ' ').split("=", 2);
+      name.add(
+          parts[1].isEmpty() && !parts[0].equals("tag")
+              ? parts[0]
+              : parts[0] + "=" + recode(parts[1]));
+    }
+    return name.toString().replaceFirst("\\?$", "");
+  }
+
+  private static String recode(String encoded) {
+    return URLEncoder.encode(PercentEscapes.decode(encoded), UTF_8)
+        .replace("+", "%20")
+        .replace("%2F", "/");
   }
 
   private Path file(String target) {

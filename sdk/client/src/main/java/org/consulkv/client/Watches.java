@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.Request;
 import org.jspecify.annotations.Nullable;
 
 /// The watches of the balancers of a client. [Connections] are limited, so balancers of one service
@@ -44,8 +45,8 @@ final class Watches {
   record Source(
       Reads reads,
       String name,
-      String target,
-      Function<Json, List<ListedInstance>> parse,
+      Request read,
+      Function<@Nullable Object, List<ListedInstance>> parse,
       UnaryOperator<List<ListedInstance>> mayServe) {
     /// Blocks for the first read if no watch of the target is running.
     ///
@@ -60,7 +61,7 @@ final class Watches {
   }
 
   private SharedWatch.Lease lease(Source source, Function<SharedWatch, SharedWatch.Lease> lease) {
-    Key key = new Key(source.target(), source.reads().consistency());
+    Key key = new Key(source.read().pathAndQuery(), source.reads().consistency());
     while (true) {
       var mine = new CompletableFuture<WeakReference<SharedWatch>>();
       var known = shared.putIfAbsent(key, mine);
@@ -81,7 +82,7 @@ final class Watches {
       Function<SharedWatch, SharedWatch.Lease> lease,
       CompletableFuture<WeakReference<SharedWatch>> result) {
     try {
-      var query = new QueryWatch<>(source.reads(), source.target(), source.parse());
+      var query = new QueryWatch<>(source.reads(), source.read(), source.parse());
       Runnable wake = suspender()::wake;
       var watch = new SharedWatch(source.name(), query, source.mayServe(), background, wake);
       SharedWatch.Lease first = lease.apply(watch);

@@ -8,20 +8,21 @@ import static org.assertj.core.api.Assertions.entry;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.protocol.json.JsonError;
+import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.json.JsonWriter;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
   @Test
   void readsWhatItWrote() {
     byte[] value = {0, -1, -2};
-    Json json =
-        Json.parse(Json.write(Map.of("Flags", -1L, "Value", value, "Tags", List.of("<ż😀\"\n"))));
-    assertThat(json.get("Flags").number()).isEqualTo(-1);
-    assertThat(json.get("Value").bytes()).isEqualTo(value);
-    assertThat(json.get("Tags").names()).containsExactly("<ż😀\"\n");
-    assertThat(json.get("Missing").get("Meta").strings()).isEmpty();
-    assertThat(Json.write(List.of(-1L, -1, true)))
-        .asString(UTF_8)
+    String text = JsonWriter.compact(Map.of("Flags", -1L, "Value", value, "Key", "<ż😀\"\n"));
+    var entry = new KvEntry(Answer.parse(text.getBytes(UTF_8), JsonObject::expect));
+    assertThat(entry.flags()).isEqualTo(-1);
+    assertThat(entry.bytes()).isEqualTo(value);
+    assertThat(entry.key()).isEqualTo("<ż😀\"\n");
+    assertThat(entry.session()).isEmpty();
+    assertThat(JsonWriter.compact(List.of(-1L, -1, true)))
         .isEqualTo("[18446744073709551615,-1,true]");
   }
 
@@ -30,7 +31,9 @@ class JsonTest {
     for (String body :
         List.of(
             "", "<html>", "[1]", "{\"a\":\"1\"}", "{\"a\":1} x", "{\"a\":18446744073709551616}")) {
-      assertThatThrownBy(() -> Json.parse(body.getBytes(UTF_8)).get("a").number(), body)
+      assertThatThrownBy(
+              () -> Answer.parse(body.getBytes(UTF_8), json -> JsonObject.expect(json).number("a")),
+              body)
           .isInstanceOfSatisfying(
               ConsulException.class,
               e -> assertThat(e.kind()).isEqualTo(ConsulException.Kind.MALFORMED_RESPONSE));
@@ -40,17 +43,17 @@ class JsonTest {
   @Test
   void keepsTheExactTextOfMembers() {
     assertThat(
-            Json.members(
+            ConfigNode.members(
                 "{\"ż\": \"\\u0041\", \"b\": 1.50 , \"c\": null, \"d\": [ \"ó\",\n1e3 ] }"))
         .containsExactly(entry("ż", "A"), entry("b", "1.50"), entry("d", "[ \"ó\",\n1e3 ]"));
-    assertThat(Json.members("[true, null, { }]"))
+    assertThat(ConfigNode.members("[true, null, { }]"))
         .containsExactly(entry("0", "true"), entry("2", "{ }"));
   }
 
   @Test
   void refusesMembersWithRepeatedNamesOrTextAfterTheEnd() {
     for (String text : List.of("{\"a\":1,\"a\":2}", "[{\"a\":1,\"a\":2}]", "[1] 2", "[1")) {
-      assertThatThrownBy(() -> Json.members(text), text).isInstanceOf(JsonError.class);
+      assertThatThrownBy(() -> ConfigNode.members(text), text).isInstanceOf(JsonError.class);
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.consulkv.protocol.api.KvCalls;
 import org.junit.jupiter.api.Test;
 
 class RecordBinderTest {
@@ -194,7 +195,6 @@ class RecordBinderTest {
 
   private static KvEntry entry(String assignment) {
     String[] parts = assignment.split("=", 2);
-    return new KvEntry(
-        Json.parse(Json.write(Map.of("Key", parts[0], "Value", parts[1].getBytes(UTF_8)))));
+    return new KvEntry(KvCalls.operation("set", parts[0], parts[1].getBytes(UTF_8)));
   }
 }

@@ -98,11 +98,21 @@ public final class KvCalls {
 
   /// @param operations each from [#operation]
   public static Request transaction(Transport agent, List<JsonObject> operations) {
+    return transaction(agent).jsonBody(parts(operations));
+  }
+
+  /// A transaction without its body.
+  public static Request transaction(Transport agent) {
+    return agent.put("/v1/txn");
+  }
+
+  /// Operations as they stand in the body of a transaction.
+  public static List<JsonObject> parts(List<JsonObject> operations) {
     List<JsonObject> parts = new ArrayList<>();
     for (JsonObject operation : operations) {
       parts.add(new JsonObject().put("KV", operation));
     }
-    return agent.put("/v1/txn").jsonBody(parts);
+    return parts;
   }
 
   /// Sends a read. See [#orMissing].

@@ -38,9 +38,22 @@ public final class Request {
     this.path = path;
   }
 
+  /// Returns a request with the same method, path and parameters, for another transport.
+  public Request via(Transport other) {
+    var copy = new Request(other, method, path);
+    copy.params.addAll(params);
+    return copy;
+  }
+
   /// Adds a query parameter. Parameters are sent in the order of their names.
   public Request param(String name, String value) {
     params.add(PercentEncoding.query(name) + "=" + PercentEncoding.query(value));
+    return this;
+  }
+
+  /// Adds a query parameter that has no value.
+  public Request flag(String name) {
+    params.add(name);
     return this;
   }
 
@@ -176,7 +189,7 @@ public final class Request {
     return method + " " + (query < 0 ? path : path.substring(0, query));
   }
 
-  /// Each as `name=value`, encoded; without those of a blocking query.
+  /// Each as `name=value` or a flag, encoded; without those of a blocking query.
   public List<String> params() {
     return params;
   }

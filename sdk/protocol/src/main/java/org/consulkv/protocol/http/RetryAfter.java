@@ -2,20 +2,13 @@ package org.consulkv.protocol.http;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.consulkv.net.RequestedPause;
 
 /// Recognizes the refusals of a rate limit or an overload, and reads the pause that they ask for.
 public final class RetryAfter {
   /// Consul sends no `Retry-After`.
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
-
-  /// Longer than any request waits.
-  private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
   /// The routes for health also use status 429 for their result, but without `Retry-After`.
   private static final String HEALTH =
@@ -36,25 +29,9 @@ public final class RetryAfter {
         status == 429
             ? !header.isEmpty() || !path.matches(HEALTH)
             : !header.isEmpty() && headers.apply(FailureKind.HEADER).matches(REFUSAL_KINDS);
-    return isRefusal ? parse(header, Instant.now()) : Duration.ZERO;
-  }
-
-  /// The header has seconds or a date.
-  private static Duration parse(String text, Instant now) {
-    long seconds =
-        text.matches("\\d{1,18}")
-            ? Long.parseLong(text)
-            : date(text).map(end -> now.until(end, ChronoUnit.SECONDS) + 1).orElse(0L);
-    return Duration.ofSeconds(
-        Math.max(MIN_PAUSE.toSeconds(), Math.min(seconds, MAX_PAUSE.toSeconds())));
-  }
-
-  private static Optional<Instant> date(String text) {
-    try {
-      return Optional.of(
-          ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
-    } catch (DateTimeParseException _) {
-      return Optional.empty();
+    if (!isRefusal) {
+      return Duration.ZERO;
     }
+    return header.isEmpty() ? MIN_PAUSE : RequestedPause.of(headers, Instant.now());
   }
 }

@@ -8,13 +8,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object that keeps the order of its fields. Missing fields and null are read as empty or
-/// zero.
+/// zero. So is a value of another type, unless the object is from [JsonReader#readStrict]: it then
+/// throws a [JsonError].
 ///
 /// Threading: confined to one thread.
 public final class JsonObject {
   private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
-  /// Sets a field to a String, [JsonNumber], Boolean, [JsonObject], list or null.
+  private final boolean isStrict;
+
+  public JsonObject() {
+    this(false);
+  }
+
+  JsonObject(boolean isStrict) {
+    this.isStrict = isStrict;
+  }
+
+  /// Sets a field to a value that [JsonWriter] accepts.
   public JsonObject put(String name, @Nullable Object value) {
     fields.put(name, value);
     return this;
@@ -61,7 +72,7 @@ public final class JsonObject {
 
   /// Returns a string, number or boolean as text.
   public String text(String name) {
-    return textOf(get(name));
+    return textOf(typed(name, String.class));
   }
 
   public static String textOf(@Nullable Object value) {
@@ -72,24 +83,55 @@ public final class JsonObject {
   }
 
   public long number(String name) {
-    return get(name) instanceof JsonNumber number ? number.toLong() : 0;
+    return typed(name, JsonNumber.class) instanceof JsonNumber number ? number.toLong() : 0;
   }
 
   public boolean isTrue(String name) {
-    return Boolean.TRUE.equals(get(name));
+    return Boolean.TRUE.equals(typed(name, Boolean.class));
   }
 
   public JsonObject object(String name) {
-    return get(name) instanceof JsonObject object ? object : new JsonObject();
+    return typed(name, JsonObject.class) instanceof JsonObject object ? object : new JsonObject();
   }
 
   public List<@Nullable Object> list(String name) {
-    return listOf(get(name));
+    return listOf(typed(name, List.class));
   }
 
   /// Returns the objects of a list. Other elements are left out.
   public List<JsonObject> objects(String name) {
-    return objectsOf(get(name));
+    return isStrict ? expectList(get(name), JsonObject.class) : objectsOf(get(name));
+  }
+
+  private @Nullable Object typed(String name, Class<?> type) {
+    Object value = get(name);
+    if (isStrict && value != null && !type.isInstance(value)) {
+      throw new JsonError("the field " + name + " has the wrong type");
+    }
+    return value;
+  }
+
+  /// Returns a value that must be an object; null is an empty one.
+  public static JsonObject expect(@Nullable Object value) {
+    if (value != null && !(value instanceof JsonObject)) {
+      throw new JsonError("expected an object");
+    }
+    return value == null ? new JsonObject() : (JsonObject) value;
+  }
+
+  /// Returns a value that must be a list of one type; null is an empty one.
+  public static <T> List<T> expectList(@Nullable Object value, Class<T> type) {
+    if (value != null && !(value instanceof List)) {
+      throw new JsonError("expected a list");
+    }
+    List<T> elements = new ArrayList<>();
+    for (Object element : listOf(value)) {
+      if (!type.isInstance(element)) {
+        throw new JsonError("an element of a list has the wrong type");
+      }
+      elements.add(type.cast(element));
+    }
+    return elements;
   }
 
   /// Returns the value if it is a list, and otherwise an empty list.

@@ -30,6 +30,7 @@ public final class JsonReader {
   private int line = 1;
   private boolean locating;
   private boolean relaxed;
+  private boolean strict;
   private IntPredicate keepsEntry = _ -> true;
   private boolean keeping = true;
 
@@ -41,9 +42,19 @@ public final class JsonReader {
 
   /// @throws JsonError if the text is not exactly one JSON value
   public static @Nullable Object read(byte[] text) {
+    return new JsonReader(text, text.length, null).readAll();
+  }
+
+  /// Like [#read]; its objects refuse to read a field as another type.
+  public static @Nullable Object readStrict(byte[] text) {
     JsonReader reader = new JsonReader(text, text.length, null);
-    Object value = reader.value();
-    reader.requireEnd();
+    reader.strict = true;
+    return reader.readAll();
+  }
+
+  private @Nullable Object readAll() {
+    Object value = value();
+    requireEnd();
     return value;
   }
 
@@ -167,7 +178,7 @@ public final class JsonReader {
 
   private JsonObject object() {
     enter();
-    JsonObject object = new JsonObject();
+    JsonObject object = new JsonObject(strict);
     if (skipSpace() == '}') {
       leave();
       return object;

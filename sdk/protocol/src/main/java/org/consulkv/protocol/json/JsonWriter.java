@@ -1,13 +1,15 @@
 package org.consulkv.protocol.json;
 
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the values that [JsonReader] returns, with the formatting and escapes of Go's
-/// `encoding/json`.
+/// `encoding/json`. It also takes maps, bytes as Base64, and a `Long` as an unsigned number.
 public final class JsonWriter {
   private static final int PIECE_CHARS = 1 << 16;
 
@@ -65,6 +67,14 @@ public final class JsonWriter {
       text.append(number.text());
     } else if (value instanceof String string) {
       quote(string);
+    } else if (value instanceof Map<?, ?> fields) {
+      var object = new JsonObject();
+      fields.forEach((name, field) -> object.put(String.valueOf(name), field));
+      object(object);
+    } else if (value instanceof byte[] bytes) {
+      quote(Base64.getEncoder().encodeToString(bytes));
+    } else if (value instanceof Long number) {
+      text.append(Long.toUnsignedString(number));
     } else {
       text.append(value);
     }
