@@ -33,6 +33,9 @@ public final class Connection extends InputStream
   private static final int PROBES = 3;
   private static final Duration PART_TIMEOUT = Duration.ofSeconds(30);
 
+  /// A channel reads through a native buffer of the requested size, which the thread then keeps.
+  private static final int MAX_READ_BYTES = 128 * 1024;
+
   final Route route;
   final LineReader reader = new LineReader(this);
 
@@ -151,7 +154,7 @@ public final class Connection extends InputStream
       deadline.start(limit, System.nanoTime());
     }
     try {
-      int count = in.read(into, offset, length);
+      int count = in.read(into, offset, Math.min(length, MAX_READ_BYTES));
       if (count < 0 && deadline.hasExpired()) {
         throw new EOFException(); // not the end of a body
       }
