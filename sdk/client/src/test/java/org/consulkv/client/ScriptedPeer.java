@@ -31,6 +31,7 @@ final class ScriptedPeer implements AutoCloseable {
     ANSWER("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"),
     ANNOUNCE_NO_IDLE_TIME(
         "HTTP/1.1 200 OK\r\nKeep-Alive: timeout=0, max=9\r\nContent-Length: 4\r\n\r\ntrue"),
+    INVALID_STATUS("HTTP/1.1 1:0 OK\r\nContent-Length: 4\r\n\r\ntrue"),
     HANG(""),
     HANG_IN_BODY("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntr"),
     CLOSE("");

@@ -83,6 +83,16 @@ class TransportTest {
   }
 
   @Test
+  void aStatusThatIsNoNumberConfirmsNoWrite() throws IOException {
+    try (var peer = new ScriptedPeer();
+        var client = ConsulClient.of(peer.address())) {
+      peer.next(Reaction.INVALID_STATUS);
+      assertThatThrownBy(() -> client.kv().put("a", "1"))
+          .hasMessageContaining("malformed HTTP response");
+    }
+  }
+
+  @Test
   void aWriteAvoidsAConnectionThatThePeerIsAboutToClose() throws IOException {
     try (var peer = new ScriptedPeer();
         var client = ConsulClient.of(peer.address())) {

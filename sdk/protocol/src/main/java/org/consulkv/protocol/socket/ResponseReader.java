@@ -88,12 +88,15 @@ public final class ResponseReader {
 
   private static int status(String line) throws IOException {
     int space = line.indexOf(' ');
-    if (!line.startsWith("HTTP/1.") || line.length() < space + 4) {
-      throw new IOException("malformed HTTP response \"" + line + "\"");
-    }
+    boolean isValid = line.startsWith("HTTP/1.") && line.length() >= space + 4;
     int status = 0;
-    for (int i = space + 1; i < space + 4; i++) {
-      status = status * 10 + (line.charAt(i) - '0');
+    for (int i = space + 1; isValid && i < space + 4; i++) {
+      int digit = line.charAt(i) - '0';
+      isValid = digit >= 0 && digit <= 9;
+      status = status * 10 + digit;
+    }
+    if (!isValid) {
+      throw new IOException("malformed HTTP response \"" + line + "\"");
     }
     return status;
   }
