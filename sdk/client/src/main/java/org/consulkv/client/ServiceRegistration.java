@@ -18,6 +18,7 @@ import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Heartbeats;
 import org.consulkv.protocol.presence.Presence;
 import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.protocol.presence.RegistrationMode;
@@ -26,10 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
 ///
-/// One task does everything, in this order: it asks the application for its health, sends a
-/// heartbeat (or the definition, if the agent lacks it), opens a presence request if there is none,
-/// and removes the instance from former agents. It then waits until the next heartbeat is due, the
-/// application calls [#update], or the presence request ends.
+/// One task runs the [Heartbeats]. Each asks the application for its health, sends a heartbeat (or
+/// the definition, if the agent lacks it), opens a presence request if there is none, and removes
+/// the instance from former agents.
 ///
 /// A new check is critical until its presence request makes it pass. Otherwise a process that dies
 /// between the two would stay in discovery until its TTL.
@@ -66,6 +66,7 @@ final class ServiceRegistration implements Registration {
   private final boolean requiresAgentless;
   private final Registrant registrant;
   private final Background.Task task;
+  private final Heartbeats heartbeats;
   private final Presence presence;
 
   /// The addresses of the agents whose local state may have the instance.
@@ -81,7 +82,6 @@ final class ServiceRegistration implements Registration {
 
   private long heartbeatNanos;
   private long failingSinceNanos;
-  private boolean skipsHeartbeat;
 
   /// Whether the last report was a definition, which does not carry the status.
   private boolean sentDefinition;
@@ -121,13 +121,14 @@ final class ServiceRegistration implements Registration {
             Thread.ofPlatform().daemon(),
             "heartbeat",
             MAX_BACKOFF,
-            this::step,
+            this::run,
             () -> deregister(agents.timeout()));
-    presence = new Presence(agents.clock(), task::wake);
+    var chooser = new Heartbeats.Chooser(() -> heartbeatNanos, task::failed);
+    heartbeats = new Heartbeats(agents.clock(), this::heartbeat, interval(), chooser);
+    presence = heartbeats.presence();
     boolean healthy = options.health().getAsBoolean();
     try {
       report(healthy);
-      skipsHeartbeat = true;
     } catch (ConsulException e) {
       if (!e.isTransient() || e.error().isRefusedEverywhere()) {
         deregister(agents.timeout());
@@ -141,7 +142,7 @@ final class ServiceRegistration implements Registration {
 
   @Override
   public void update() {
-    task.wake();
+    heartbeats.wake();
   }
 
   @Override
@@ -186,23 +187,23 @@ final class ServiceRegistration implements Registration {
     return wasHealthy ? options.drain() : Duration.ZERO;
   }
 
-  private void step(Background.Task self) {
-    if (!skipsHeartbeat) {
-      heartbeat();
-    }
-    skipsHeartbeat = false;
-    self.pause(options.ttl().dividedBy(3).minusNanos(System.nanoTime() - heartbeatNanos));
-    presence.requireStable();
+  private Duration interval() {
+    return options.ttl().dividedBy(3);
   }
 
-  private void heartbeat() {
+  private void run(Background.Task self) {
+    heartbeats.run(
+        registered ? Durations.rest(interval(), heartbeatNanos) : Duration.ZERO, self::isRunning);
+  }
+
+  private boolean heartbeat() {
     boolean healthy;
     try {
       healthy = options.health().getAsBoolean();
     } catch (Throwable e) {
       heartbeatNanos = System.nanoTime();
       task.failed(e);
-      return;
+      return true;
     }
     try {
       if (task.isRunning()) {
@@ -210,10 +211,11 @@ final class ServiceRegistration implements Registration {
       }
     } catch (ConsulException e) {
       if (e.status() != REPLACED) {
-        throw e;
+        throw e.error();
       }
       giveUp(e);
     }
+    return true;
   }
 
   /// Leaves the ID to a later process, and removes the copies that other agents may have.
@@ -235,7 +237,7 @@ final class ServiceRegistration implements Registration {
 
     Transport holder = agents.at(currentAgent, agents.timeout()).withTimeout(ENDLESS);
     boolean opened =
-        presence.maintain(currentAgent, agentless, registrant.heartbeat(holder, healthy));
+        heartbeats.open(currentAgent, agentless, registrant.heartbeat(holder, healthy));
     if (sentDefinition && healthy && (!opened || presence.wasRejected())) {
       send(true);
     }

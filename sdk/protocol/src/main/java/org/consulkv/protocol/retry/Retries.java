@@ -1,6 +1,7 @@
 package org.consulkv.protocol.retry;
 
 import java.time.Duration;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -221,46 +222,64 @@ public final class Retries {
     }
   }
 
-  /// The pauses of an endless loop, which double while it fails, and which failures to report.
+  /// Returns a pause that doubles with each further failure.
+  ///
+  /// @param failures in a row, from 1
+  public static Duration doubling(Duration first, int failures, Duration max) {
+    return min(max, first.multipliedBy(1L << Math.min(failures - 1, 30)));
+  }
+
+  /// The failures in a row of an endless loop: which to report, and how long to pause.
   ///
   /// Threading: confined to the thread of the loop.
-  public static final class Backoff {
+  public static class Failures {
     private final ClientClock clock;
-    private final Duration first;
-    private final Duration max;
-    private Duration planned;
-    private String lastFailure = "";
+    private int count;
+    private @Nullable String last;
 
-    public Backoff(ClientClock clock, Duration first, Duration max) {
+    public Failures(ClientClock clock) {
       this.clock = clock;
-      this.first = first;
-      this.max = max;
-      planned = first;
     }
 
-    /// Records a failure, and returns whether it differs from the previous one.
-    public boolean record(Throwable failure) {
-      String previous = lastFailure;
-      lastFailure = failure.toString();
-      return !lastFailure.equals(previous);
+    /// Records a failure, and returns whether its text differs from that of the previous one.
+    public boolean record(Object failure) {
+      String previous = last;
+      last = failure.toString();
+      return !last.equals(previous);
     }
 
     /// Whether a failure was [recorded][#record] since the last [#reset].
     public boolean isFailing() {
-      return !lastFailure.isEmpty();
+      return last != null;
     }
 
     /// Returns the [pause][#pauseAfter] after a failure.
-    public Duration next(Throwable failure) {
-      Duration pause = pauseAfter(clock, planned, failure);
-      planned = min(max, planned.plus(planned));
-      return pause;
+    ///
+    /// @param plan gets the number of failures in a row, from 1
+    public Duration next(Throwable failure, IntFunction<Duration> plan) {
+      return pauseAfter(clock, plan.apply(++count), failure);
     }
 
     /// Learns of a success.
     public void reset() {
-      planned = first;
-      lastFailure = "";
+      count = 0;
+      last = null;
+    }
+  }
+
+  /// [Failures] whose pauses are [#doubling].
+  ///
+  /// Threading: confined to the thread of the loop.
+  public static final class Backoff extends Failures {
+    private final IntFunction<Duration> plan;
+
+    public Backoff(ClientClock clock, Duration first, Duration max) {
+      super(clock);
+      plan = failures -> doubling(first, failures, max);
+    }
+
+    public Duration next(Throwable failure) {
+      return next(failure, plan);
     }
   }
 }

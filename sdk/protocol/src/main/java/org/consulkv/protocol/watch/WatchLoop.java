@@ -14,8 +14,7 @@ import org.consulkv.protocol.retry.Retries;
 public final class WatchLoop {
   private final ClientClock clock;
   private final Recovery recovery;
-  private int failures;
-  private String lastFailure = "";
+  private final Retries.Failures row;
 
   /// Reads once, and may pass the result on.
   public interface Attempt<T> {
@@ -32,11 +31,12 @@ public final class WatchLoop {
   public WatchLoop(ClientClock clock, Recovery recovery) {
     this.clock = clock;
     this.recovery = recovery;
+    row = new Retries.Failures(clock);
   }
 
   /// A pause that starts at a second and doubles with each further failure.
   public static Duration doubling(int failures, long maxSeconds) {
-    return Duration.ofSeconds(Math.min(1L << Math.min(failures - 1, 30), maxSeconds));
+    return Retries.doubling(Duration.ofSeconds(1), failures, Duration.ofSeconds(maxSeconds));
   }
 
   /// Repeats an attempt until it returns false.
@@ -65,20 +65,19 @@ public final class WatchLoop {
 
   /// Forgets the failures. An attempt that reads a stream calls it after each part.
   public void succeeded() {
-    failures = 0;
+    row.reset();
   }
 
   /// Whether the previous attempt has failed.
   public boolean isFailing() {
-    return failures > 0;
+    return row.isFailing();
   }
 
   private void recover(ClientError error) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    boolean isNew = !isFailing() || !error.text().equals(lastFailure);
-    lastFailure = error.text();
-    clock.pause(Retries.pauseAfter(clock, recovery.after(error, ++failures, isNew), error));
+    boolean isNew = row.record(error.text());
+    clock.pause(row.next(error, failures -> recovery.after(error, failures, isNew)));
   }
 }
