@@ -32,7 +32,7 @@ import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
-import org.consulkv.base.pem.PemKey;
+import org.consulkv.net.PrivateKeys;
 
 /// Generates, parses and encodes elliptic curve and RSA keys.
 public final class KeyPairs {
@@ -93,7 +93,7 @@ public final class KeyPairs {
   public static KeyPair parse(String pem) throws GeneralSecurityException {
     KeyPair keys = Parser.parse(pem);
     // Detects a corrupt key before it is stored: it could not even cross-sign its replacement.
-    if (!PemKey.matches(keys.getPrivate(), keys.getPublic())) {
+    if (!PrivateKeys.matches(keys.getPrivate(), keys.getPublic())) {
       throw new InvalidKeyException("corrupt private key: it cannot create a valid signature");
     }
     return keys;

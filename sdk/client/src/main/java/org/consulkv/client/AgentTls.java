@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -23,7 +23,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.consulkv.net.ChainVerifier;
 import org.consulkv.net.HostNames;
+import org.consulkv.net.PrivateKeys;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to the thread of the builder; an unmodified [copy][#copyFor] is thread-safe.
 final class AgentTls {
+  /// For other algorithms, the handshake decides whether a key belongs to its certificate.
+  private static final Set<String> CHECKED_KEYS = Set.of("RSA", "EC", "EdDSA");
+
   @Nullable Path authorities;
   @Nullable Path certificate;
   @Nullable Path key;
@@ -96,7 +101,8 @@ final class AgentTls {
       List<X509Certificate> chain = Pem.certificates(Files.readString(certificate, ISO_8859_1));
       LeafKeyManager keys = new LeafKeyManager();
       PrivateKey secret = Pem.key(Files.readString(key, ISO_8859_1), chain.get(0));
-      if (!belongTogether(secret, chain.get(0))) {
+      if (CHECKED_KEYS.contains(secret.getAlgorithm())
+          && !PrivateKeys.matches(secret, chain.get(0).getPublicKey())) {
         throw new IOException("the key in " + key + " does not belong to " + certificate);
       }
       keys.update(new LeafKeyManager.Leaf(chain, secret));
@@ -106,32 +112,12 @@ final class AgentTls {
     }
   }
 
-  private static boolean belongTogether(PrivateKey key, X509Certificate certificate)
-      throws GeneralSecurityException {
-    String algorithm =
-        switch (key.getAlgorithm()) {
-          case "RSA" -> "SHA256withRSA";
-          case "EC" -> "SHA256withECDSA";
-          case "EdDSA" -> "EdDSA";
-          default -> "";
-        };
-    if (algorithm.isEmpty()) {
-      return true; // the handshake decides
-    }
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    signature.update(certificate.getSignature());
-    byte[] proof = signature.sign();
-    signature.initVerify(certificate.getPublicKey());
-    signature.update(certificate.getSignature());
-    return signature.verify(proof);
-  }
-
   private X509ExtendedTrustManager trust(Environment environment)
       throws IOException, GeneralSecurityException {
+    String algorithm = TrustManagerFactory.getDefaultAlgorithm();
     List<X509Certificate> trusted = new ArrayList<>();
     if (authorities == null && !environment.replacesSystemAuthorities()) {
-      trusted.addAll(List.of(trustManager(null).getAcceptedIssuers()));
+      trusted.addAll(List.of(trustManager(algorithm, null).getAcceptedIssuers()));
     }
     List<Path> places =
         authorities == null
@@ -151,24 +137,29 @@ final class AgentTls {
     if (trusted.isEmpty()) {
       throw new IOException("no certificates in PEM format in " + places);
     }
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (X509Certificate authority : trusted) {
-      store.setCertificateEntry(Integer.toString(store.size()), authority);
-    }
-    return trustManager(store);
+    return trustManager(algorithm, trusted);
   }
 
-  private static X509ExtendedTrustManager trustManager(@Nullable KeyStore store)
-      throws GeneralSecurityException {
-    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+  /// @param trusted null for the authorities of the JVM
+  static X509ExtendedTrustManager trustManager(
+      String algorithm, @Nullable List<X509Certificate> trusted)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = null;
+    if (trusted != null) {
+      store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate authority : trusted) {
+        store.setCertificateEntry(Integer.toString(store.size()), authority);
+      }
+    }
+    var factory = TrustManagerFactory.getInstance(algorithm);
     factory.init(store);
     return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 
   /// Verifies the name itself where the JDK would not: one that differs from the host of a request,
   /// or is unusual. The transport passes it as the peer's host.
-  private static final class Verifier extends X509ExtendedTrustManager {
+  private static final class Verifier extends ChainVerifier {
     private final @Nullable X509ExtendedTrustManager standard;
     private final boolean hasServerName;
 
@@ -213,29 +204,6 @@ final class AgentTls {
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       throw new CertificateException("this trust manager is only for connections to agents");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      checkServerTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      checkServerTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      checkServerTrusted(chain, type);
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
     }
   }
 }

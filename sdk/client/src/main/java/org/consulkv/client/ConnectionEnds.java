@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
+import org.consulkv.net.AddressFormat;
 
 /// The header from which an agent behind a load balancer learns the caller's own address.
 final class ConnectionEnds {
@@ -35,7 +36,6 @@ final class ConnectionEnds {
   }
 
   private static String format(InetAddress address, int port) {
-    String host = address.getHostAddress();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    return AddressFormat.hostPort(address.getHostAddress(), port);
   }
 }

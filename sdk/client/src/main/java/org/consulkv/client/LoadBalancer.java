@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.http.ClientError;
 import org.jspecify.annotations.Nullable;
@@ -156,128 +157,89 @@ public final class LoadBalancer implements Watch {
 
     /// Returns a copy that prefers this zone.
     public Options withZone(String zone) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.zone = zone);
     }
 
     /// Returns a copy that ejects an instance after this many consecutive failed calls.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withFailureLimit(int failureLimit) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.failureLimit = failureLimit);
     }
 
     /// Returns a copy with these times for the first and the longest ejection.
     ///
     /// @throws IllegalArgumentException unless `first` is positive, and `max` at least as long
     public Options withEjectionTime(Duration first, Duration max) {
-      return new Options(
-          zone,
-          failureLimit,
-          first,
-          max,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> {
+        it.ejectionTime = first;
+        it.maxEjectionTime = max;
+      });
     }
 
     /// Returns a copy that ejects at most this share of the instances at a time.
     ///
     /// @throws IllegalArgumentException unless it is from 1 to 100
     public Options withMaxEjectionPercent(int maxEjectionPercent) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.maxEjectionPercent = maxEjectionPercent);
     }
 
     /// Returns a copy with this stall time.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withStallTime(Duration stallTime) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.stallTime = stallTime);
     }
 
     /// Returns a copy with this grace period for an empty list.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withEmptyGracePeriod(Duration emptyGracePeriod) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.emptyGracePeriod = emptyGracePeriod);
     }
 
     /// Returns a copy with this idle timeout.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withIdleTimeout(Duration idleTimeout) {
-      return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+      return with(it -> it.idleTimeout = idleTimeout);
     }
 
     /// Returns a copy with this time for the slow start.
     ///
     /// @throws IllegalArgumentException if it is negative
     public Options withSlowStart(Duration slowStart) {
+      return with(it -> it.slowStart = slowStart);
+    }
+
+    private Options with(Consumer<Draft> change) {
+      var it = new Draft();
+      change.accept(it);
       return new Options(
-          zone,
-          failureLimit,
-          ejectionTime,
-          maxEjectionTime,
-          slowStart,
-          stallTime,
-          emptyGracePeriod,
-          idleTimeout,
-          maxEjectionPercent);
+          it.zone,
+          it.failureLimit,
+          it.ejectionTime,
+          it.maxEjectionTime,
+          it.slowStart,
+          it.stallTime,
+          it.emptyGracePeriod,
+          it.idleTimeout,
+          it.maxEjectionPercent);
+    }
+
+    /// A copy of the options to change.
+    ///
+    /// Threading: confined to one call.
+    private final class Draft {
+      String zone = zone();
+      int failureLimit = failureLimit();
+      Duration ejectionTime = ejectionTime();
+      Duration maxEjectionTime = maxEjectionTime();
+      Duration slowStart = slowStart();
+      Duration stallTime = stallTime();
+      Duration emptyGracePeriod = emptyGracePeriod();
+      Duration idleTimeout = idleTimeout();
+      int maxEjectionPercent = maxEjectionPercent();
     }
   }
 

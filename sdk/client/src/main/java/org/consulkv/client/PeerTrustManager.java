@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
@@ -16,16 +16,15 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.consulkv.net.ChainVerifier;
 import org.consulkv.protocol.json.JsonObject;
 
 /// Verifies that the other side of a connection is a service of this cluster, and then whether it
 /// is an acceptable one.
 ///
 /// Threading: thread-safe; it has no mutable state.
-final class PeerTrustManager extends X509ExtendedTrustManager {
+final class PeerTrustManager extends ChainVerifier {
   private final Supplier<Roots> roots;
   private final boolean server;
   private final PeerCheck check;
@@ -38,15 +37,11 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
   record Roots(String trustDomain, X509TrustManager validator) {
     static Roots of(JsonObject json) {
       try {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
+        List<X509Certificate> roots = new ArrayList<>();
         for (String pem : Answer.each(json.get("Roots"), root -> root.text("RootCert"))) {
-          store.setCertificateEntry("root-" + store.size(), Pem.certificates(pem).get(0));
+          roots.add(Pem.certificates(pem).get(0));
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store);
-        return new Roots(
-            json.text("TrustDomain"), (X509TrustManager) factory.getTrustManagers()[0]);
+        return new Roots(json.text("TrustDomain"), AgentTls.trustManager("PKIX", roots));
       } catch (GeneralSecurityException | IOException e) {
         throw ConsulException.malformed("invalid root certificate", e);
       }
@@ -124,18 +119,6 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     Roots current = roots.get();
     current.validator().checkServerTrusted(chain, authType);
     check.verify(SpiffeId.of(chain[0], current.trustDomain()), chain[0]);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    checkServerTrusted(chain, authType);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    checkServerTrusted(chain, authType);
   }
 
   @Override

@@ -14,6 +14,7 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.environment.AgentException;
+import org.consulkv.net.PrivateKeys;
 
 /// Reads the agent's certificates and private keys. Errors have Consul's wording.
 public final class TlsFiles {
@@ -48,7 +49,7 @@ public final class TlsFiles {
       throws IOException, GeneralSecurityException {
     Certificate certificate = PemStores.certificates(certFile).getFirst();
     PrivateKey key = PemKey.read(keyFile, certificate);
-    if (!PemKey.matches(key, certificate.getPublicKey())) {
+    if (!PrivateKeys.matches(key, certificate.getPublicKey())) {
       throw new IOException(
           "private key in " + keyFile + " does not match public key in " + certFile);
     }

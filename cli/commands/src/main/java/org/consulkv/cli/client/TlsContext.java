@@ -1,7 +1,6 @@
 package org.consulkv.cli.client;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Security;
@@ -9,11 +8,10 @@ import java.security.cert.X509Certificate;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.pem.SystemAuthorities;
+import org.consulkv.net.ChainVerifier;
 import org.consulkv.pki.P256Provider;
 import org.consulkv.protocol.socket.NetError;
 import org.consulkv.protocol.socket.TlsLayer;
@@ -84,28 +82,8 @@ final class TlsContext {
   }
 
   /// Accepts any certificate: for CONSUL_HTTP_SSL_VERIFY=false.
-  static final class TrustAllCertificates extends X509ExtendedTrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
+  static final class TrustAllCertificates extends ChainVerifier {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
   }
 }

@@ -12,6 +12,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import org.consulkv.net.PrivateKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,8 +92,9 @@ class PemKeyTest {
     generator.initialize(bits);
     KeyPair own = generator.generateKeyPair();
     generator.initialize(otherBits);
-    assertThat(PemKey.matches(own.getPrivate(), own.getPublic())).isTrue();
-    assertThat(PemKey.matches(own.getPrivate(), generator.generateKeyPair().getPublic())).isFalse();
+    assertThat(PrivateKeys.matches(own.getPrivate(), own.getPublic())).isTrue();
+    assertThat(PrivateKeys.matches(own.getPrivate(), generator.generateKeyPair().getPublic()))
+        .isFalse();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package org.consulkv.base.pem;
+package org.consulkv.net;
 
 import java.io.ByteArrayOutputStream;
 
