@@ -3,18 +3,18 @@ package org.consulkv.rpc;
 import io.netty.channel.Channel;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.consulkv.net.BulkInputStream;
 
 /// A request that is received in frames. The channel is read only when the reader has consumed
 /// everything, so that only a few frames are buffered.
 ///
 /// Threading: the event loop adds frames and one thread reads; `lock` guards the fields.
-final class RequestStream extends InputStream {
+final class RequestStream extends BulkInputStream {
   /// The request fails if nothing is received for this long.
   static final int STALL_TIMEOUT_SECONDS = 60;
 
@@ -73,12 +73,6 @@ final class RequestStream extends InputStream {
       lock.unlock();
     }
     channel.config().setAutoRead(true);
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

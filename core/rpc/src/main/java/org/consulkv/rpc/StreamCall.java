@@ -16,6 +16,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.net.SourceAddress;
 import org.consulkv.net.AddressFormat;
+import org.consulkv.net.BulkInputStream;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A streaming call on a connection of its own; reads the response.
 ///
 /// Threading: confined to the thread of the caller, which it blocks.
-final class StreamCall extends InputStream {
+final class StreamCall extends BulkInputStream {
   private static final int MAX_FRAME_BYTES = 2 * Frame.CHUNK;
 
   private final Socket socket;
@@ -145,12 +146,6 @@ final class StreamCall extends InputStream {
       ended = type == Frame.END;
       remaining = length - 1;
     }
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; guarded by its own lock, which is not held while tasks run or stop.
 final class Background {
-  static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
   private static final int MAX_WARNINGS = 100;
   private static final ScopedValue<Boolean> IN_WORKER = ScopedValue.newInstance();
 
@@ -58,7 +58,7 @@ final class Background {
   ///
   /// @param cleanup runs once when the task is closed
   Task repeat(String name, Consumer<Task> step, Runnable cleanup) {
-    Task task = newTask(Thread.ofVirtual(), name, MAX_BACKOFF, step, cleanup);
+    Task task = newTask(Thread.ofVirtual(), name, step, cleanup);
     task.start();
     return task;
   }
@@ -67,13 +67,8 @@ final class Background {
   ///
   /// @param kind a platform thread for work that must keep a deadline, because the application's
   ///   virtual threads can occupy all carriers
-  Task newTask(
-      Thread.Builder kind,
-      String name,
-      Duration maxBackoff,
-      Consumer<Task> step,
-      Runnable cleanup) {
-    return new Task(kind, name, maxBackoff, step, cleanup);
+  Task newTask(Thread.Builder kind, String name, Consumer<Task> step, Runnable cleanup) {
+    return new Task(kind, name, step, cleanup);
   }
 
   /// Runs a job once on a new thread. [#close] waits for it, and does not interrupt it.
@@ -274,19 +269,10 @@ final class Background {
     private volatile boolean stopped;
     private volatile boolean closedByOwner;
 
-    private Task(
-        Thread.Builder kind,
-        String name,
-        Duration maxBackoff,
-        Consumer<Task> step,
-        Runnable cleanup) {
+    private Task(Thread.Builder kind, String name, Consumer<Task> step, Runnable cleanup) {
       this.cleanup = cleanup;
       this.name = name;
-      thread =
-          worker(
-              kind,
-              name,
-              () -> loop(step, new Backoff(SystemClock.INSTANCE, FIRST_BACKOFF, maxBackoff)));
+      thread = worker(kind, name, () -> loop(step));
     }
 
     void start() {
@@ -302,7 +288,8 @@ final class Background {
     }
 
     /// A failure is not reported again while it repeats.
-    private void loop(Consumer<Task> step, Backoff backoff) {
+    private void loop(Consumer<Task> step) {
+      var backoff = new Backoff(SystemClock.INSTANCE, FIRST_BACKOFF, MAX_BACKOFF);
       while (isRunning()) {
         try {
           step.accept(this);

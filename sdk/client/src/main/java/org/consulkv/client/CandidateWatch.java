@@ -31,9 +31,7 @@ final class CandidateWatch implements Watch {
       lease.close();
       throw e;
     }
-    task =
-        background.newTask(
-            Thread.ofVirtual(), "candidates", Duration.ofSeconds(1), this::step, lease::close);
+    task = background.newTask(Thread.ofVirtual(), "candidates", this::step, lease::close);
     lease.addListener(task::wake);
     task.start();
   }

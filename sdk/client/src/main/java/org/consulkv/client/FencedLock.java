@@ -43,10 +43,7 @@ public final class FencedLock implements AutoCloseable {
           release.run(wasHeld);
         };
     monitor =
-        release
-            .background()
-            .newTask(
-                Thread.ofPlatform().daemon(), "lock", Background.MAX_BACKOFF, this::monitor, end);
+        release.background().newTask(Thread.ofPlatform().daemon(), "lock", this::monitor, end);
     monitor.start();
   }
 

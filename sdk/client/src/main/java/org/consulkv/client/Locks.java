@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.lock.LockRequests;
@@ -295,10 +296,10 @@ public final class Locks {
         };
     while (true) {
       try {
-        return contender.acquire(Durations.rest(wait, startNanos), attempts);
+        return contender.acquire(SystemClock.rest(wait, startNanos), attempts);
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
-        Duration rest = Durations.rest(wait, startNanos);
+        Duration rest = SystemClock.rest(wait, startNanos);
         if (!e.isTransient() || rest.isNegative()) {
           throw e;
         }

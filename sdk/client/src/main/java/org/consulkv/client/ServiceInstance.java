@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.consulkv.net.AddressFormat;
 
 /// One instance of a service. To create one, start with [#of]. No method contacts an agent.
 ///
@@ -113,7 +114,6 @@ public record ServiceInstance(
   ///
   /// @throws IllegalArgumentException if the scheme or the host cannot be part of a URI
   public URI uri(String scheme) {
-    return URI.create(
-        scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/");
+    return URI.create(scheme + "://" + AddressFormat.hostPort(host, port) + "/");
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.Heartbeats;
@@ -44,8 +46,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; the constructor sends the first heartbeat, and the task all others.
 final class ServiceRegistration implements Registration {
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
-
   /// The longest time for which an agent may fail before the instance moves to the next one.
   private static final Duration MAX_GRACE = Duration.ofSeconds(5);
 
@@ -120,11 +120,12 @@ final class ServiceRegistration implements Registration {
         background.newTask(
             Thread.ofPlatform().daemon(),
             "heartbeat",
-            MAX_BACKOFF,
             this::run,
             () -> deregister(agents.timeout()));
     var chooser = new Heartbeats.Chooser(() -> heartbeatNanos, task::failed);
-    heartbeats = new Heartbeats(agents.clock(), this::heartbeat, interval(), chooser);
+    heartbeats =
+        new Heartbeats(
+            agents.clock(), this::heartbeat, Optional::empty, interval(), _ -> {}, chooser);
     presence = heartbeats.presence();
     boolean healthy = options.health().getAsBoolean();
     try {
@@ -193,7 +194,7 @@ final class ServiceRegistration implements Registration {
 
   private void run(Background.Task self) {
     heartbeats.run(
-        registered ? Durations.rest(interval(), heartbeatNanos) : Duration.ZERO, self::isRunning);
+        registered ? SystemClock.rest(interval(), heartbeatNanos) : Duration.ZERO, self::isRunning);
   }
 
   private boolean heartbeat() {

@@ -3,11 +3,11 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.net.BulkInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// A request's body as a stream. Reading from the socket pauses while the reader is behind. Reading
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: one reader, on a thread that may block; filled by the connection's event loop.
 /// Guarded by its own monitor.
-final class BodyStream extends InputStream {
+final class BodyStream extends BulkInputStream {
   /// The client must send this much within each timeout, so that single bytes do not extend it.
   private static final int PROGRESS_BYTES = 64 << 10;
 
@@ -65,12 +65,6 @@ final class BodyStream extends InputStream {
 
   synchronized boolean hasRoom() {
     return buffered < HttpLimits.STREAMED_BYTES;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

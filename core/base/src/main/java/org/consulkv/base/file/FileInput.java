@@ -1,15 +1,15 @@
 package org.consulkv.base.file;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.net.BulkInputStream;
 
 /// Reads an open file from its start. It neither moves the position of the file nor closes it.
 ///
 /// Threading: confined to one thread.
-public final class FileInput extends InputStream {
+public final class FileInput extends BulkInputStream {
   private static final int PART_BYTES = 64 << 10;
 
   private final FileChannel file;
@@ -17,12 +17,6 @@ public final class FileInput extends InputStream {
 
   public FileInput(FileChannel file) {
     this.file = file;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] single = new byte[1];
-    return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
   }
 
   @Override

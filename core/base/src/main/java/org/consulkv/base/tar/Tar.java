@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.net.BulkInputStream;
 
 /// Reads and writes tar archives of regular files as streams. For each file: its header, its
 /// content, and padding to a full block.
@@ -154,19 +155,13 @@ public final class Tar {
     System.arraycopy(bytes, 0, block, at, bytes.length);
   }
 
-  private static final class Content extends InputStream {
+  private static final class Content extends BulkInputStream {
     private final InputStream in;
     private long left;
 
     Content(InputStream in, long size) {
       this.in = in;
       this.left = size;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -26,9 +26,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.net.CertificateRefusal;
 import org.consulkv.net.CertificateRefusal.Reason;
+import org.consulkv.net.ChainVerifier;
 import org.consulkv.net.HostNames;
 
 /// Verifies the certificates of peers as Go does, with Go's phrases in errors. The JDK builds and
@@ -40,7 +40,7 @@ import org.consulkv.net.HostNames;
 /// signatures with SHA-1.
 ///
 /// Threading: immutable.
-public final class CertificateVerifier extends X509ExtendedTrustManager {
+public final class CertificateVerifier extends ChainVerifier {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
@@ -260,18 +260,6 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    verify(chain, CLIENT_AUTH);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    verify(chain, CLIENT_AUTH);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
     verify(chain, CLIENT_AUTH);
   }
 

@@ -223,9 +223,4 @@ public final class Agents implements Transport, AutoCloseable {
     shared.clock().close();
     shared.agents().values().forEach(agent -> agent.connections.close());
   }
-
-  /// Returns what is left of a time; negative after its end.
-  static Duration rest(Duration limit, long startNanos) {
-    return limit.minusNanos(System.nanoTime() - startNanos);
-  }
 }

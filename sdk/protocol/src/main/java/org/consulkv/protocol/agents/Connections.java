@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.Response;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.socket.Cancellation;
 import org.consulkv.protocol.socket.ConnectionPool;
 import org.consulkv.protocol.socket.Outgoing;
@@ -124,7 +125,7 @@ final class Connections {
       return stream;
     }
     Optional<Lease> lease =
-        acquire(common, queues ? Agents.rest(limit, startNanos) : Duration.ZERO);
+        acquire(common, queues ? SystemClock.rest(limit, startNanos) : Duration.ZERO);
     if (lease.isEmpty()) {
       warn("further watches of this client share connections in rotation, and read once a second");
     }

@@ -11,6 +11,7 @@ import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.RetryBudget;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.retry.Retries.Alternative;
 import org.consulkv.protocol.retry.Retries.Next;
@@ -180,7 +181,7 @@ record Failover(
     }
 
     private Duration remaining() {
-      return Agents.rest(limit, startNanos);
+      return SystemClock.rest(limit, startNanos);
     }
   }
 }

@@ -1,7 +1,6 @@
 package org.consulkv.protocol.agents;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,6 +13,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.consulkv.net.BulkInputStream;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.TimedOut;
 import org.consulkv.protocol.socket.Outgoing;
@@ -24,7 +24,7 @@ import org.consulkv.protocol.socket.Outgoing;
 /// Threading: one reader; any thread may close it. The HTTP client's threads pass data through a
 /// queue.
 @SuppressWarnings("FutureReturnValueIgnored") // the methods of a subscription do not throw
-final class ResponseBody extends InputStream
+final class ResponseBody extends BulkInputStream
     implements Flow.Subscriber<List<ByteBuffer>>, Response.Source {
   private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
@@ -48,12 +48,6 @@ final class ResponseBody extends InputStream
       close();
       throw e instanceof TimedOut ? new TimedOut(call.limit(), null) : e;
     }
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

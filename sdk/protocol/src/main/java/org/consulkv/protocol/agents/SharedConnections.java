@@ -23,6 +23,7 @@ import javax.net.ssl.SSLParameters;
 import org.consulkv.net.HostNames;
 import org.consulkv.net.HttpProxy;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.socket.Outgoing;
 import org.consulkv.protocol.socket.Route;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +122,7 @@ final class SharedConnections {
         ready.get().streams++;
         return ready;
       }
-      Duration rest = Agents.rest(limit, startNanos);
+      Duration rest = SystemClock.rest(limit, startNanos);
       if (isProbing() && !rest.isNegative()) {
         TimeUnit.NANOSECONDS.timedWait(this, rest.toNanos());
       } else if (isProbing() || !startProbe(current, probe)) {
@@ -214,7 +215,9 @@ final class SharedConnections {
     }
 
     private void expireIfIdle() {
-      if (state == State.OPEN && streams == 0 && Agents.rest(MAX_IDLE, usedNanos).isNegative()) {
+      if (state == State.OPEN
+          && streams == 0
+          && SystemClock.rest(MAX_IDLE, usedNanos).isNegative()) {
         state = State.UNKNOWN;
       }
     }

@@ -47,8 +47,8 @@ public final class Heartbeats implements AutoCloseable {
   /// a presence request causes a heartbeat, and the pause after its failure delays that.
   ///
   /// @param sentNanos the start of the last heartbeat, from which the interval counts
-  /// @param onError gets each failure that differs from the previous one
-  public record Chooser(LongSupplier sentNanos, Consumer<ClientError> onError) {}
+  /// @param onError gets each failure of any type that differs from the previous one
+  public record Chooser(LongSupplier sentNanos, Consumer<Throwable> onError) {}
 
   /// @param heartbeat sends one with a timeout, or throws a [ClientError]; false if it has
   ///   registered the check instead
@@ -63,12 +63,8 @@ public final class Heartbeats implements AutoCloseable {
     this(clock, heartbeat, request, interval, messages, null);
   }
 
+  /// @param chooser null if the presence comes first; otherwise `request` must be empty
   public Heartbeats(
-      ClientClock clock, BooleanSupplier heartbeat, Duration interval, Chooser chooser) {
-    this(clock, heartbeat, Optional::empty, interval, _ -> {}, chooser);
-  }
-
-  private Heartbeats(
       ClientClock clock,
       BooleanSupplier heartbeat,
       Supplier<Optional<Request>> request,
@@ -165,7 +161,10 @@ public final class Heartbeats implements AutoCloseable {
         openRetries.reset();
         schedule = schedule.openAfter(Duration.ZERO, clock.nanos());
       }
-    } catch (ClientError e) {
+    } catch (Throwable e) {
+      if (chooser == null && !(e instanceof ClientError)) {
+        throw e;
+      }
       retry(e);
       failed(e, beatRetries);
     }
@@ -182,16 +181,16 @@ public final class Heartbeats implements AutoCloseable {
     }
   }
 
-  private void retry(ClientError error) {
+  private void retry(Throwable error) {
     presence.forgetLackOfSupport();
     schedule = schedule.beatAfter(beatRetries.next(error), clock.nanos());
   }
 
-  private void failed(ClientError error, Retries.Backoff row) {
+  private void failed(Throwable error, Retries.Backoff row) {
     if (chooser != null && row.record(error)) {
       chooser.onError().accept(error);
     } else if (!failing && !stopped) {
-      messages.accept("Heartbeat failed, will retry: " + error.text());
+      messages.accept("Heartbeat failed, will retry: " + error.getMessage());
     }
     failing = true;
   }

@@ -2,13 +2,13 @@ package org.consulkv.protocol.socket;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
+import org.consulkv.net.BulkInputStream;
 
 /// A response body: with a known length, in chunks, or until the connection ends. Throws
 /// [EOFException] if the connection ends too early.
 ///
 /// Threading: confined to one thread.
-final class Body extends InputStream {
+final class Body extends BulkInputStream {
   static final long UNTIL_END = Long.MAX_VALUE;
 
   private final LineReader in;
@@ -21,12 +21,6 @@ final class Body extends InputStream {
     this.in = in;
     this.chunked = chunked;
     this.left = left;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

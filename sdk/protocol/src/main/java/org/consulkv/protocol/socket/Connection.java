@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import jdk.net.ExtendedSocketOptions;
+import org.consulkv.net.BulkInputStream;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// each part of a long body has a timeout.
 ///
 /// Threading: confined to one thread at a time, except [#close] and [#abort].
-public final class Connection extends InputStream
+public final class Connection extends BulkInputStream
     implements Response.Source, Cancellation.Abortable {
   private static final int PROBE_SECONDS = 5;
   private static final int PROBES = 3;
@@ -139,12 +140,6 @@ public final class Connection extends InputStream
       tcp.setSoTimeout(0);
       isProbing = true;
     }
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.consulkv.net.BulkInputStream;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -127,7 +128,7 @@ public final class ChangeFeed {
   }
 
   /// One line after the other, of any length. An incomplete last one is an error.
-  private static final class Line extends InputStream {
+  private static final class Line extends BulkInputStream {
     private final InputStream in;
     private final byte[] buffer = new byte[8192];
     private int start;
@@ -141,12 +142,6 @@ public final class ChangeFeed {
     InputStream next() {
       hasEnded = false;
       return this;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override
