@@ -87,7 +87,7 @@ final class TlsFiles implements Supplier<TlsLayer> {
   }
 
   private Loaded load(List<Object> versions) {
-    return new Loaded(new TlsLayer(settings.context(environment), ""), versions);
+    return new Loaded(new TlsLayer(settings.context(environment), "", false), versions);
   }
 
   private List<Object> versions() {

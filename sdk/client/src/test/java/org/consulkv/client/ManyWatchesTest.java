@@ -157,7 +157,7 @@ class ManyWatchesTest {
     start("https", "");
     client = connect(relay.address("https")).timeout(Duration.ofSeconds(2)).build();
     resources.add(client);
-    watchKey(0);
+    IntStream.range(0, 3).forEach(this::watchKey); // the first two have sockets of their own
     changeAndAwait("1");
 
     relay.silence();

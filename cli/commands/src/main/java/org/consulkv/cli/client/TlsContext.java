@@ -55,7 +55,7 @@ final class TlsContext {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys(config), trust(config), null);
       // Without the optimizing compiler, ChaCha20 is three times as fast as AES.
-      return new TlsLayer(context, IS_COLD ? "TLS_CHACHA20_POLY1305_SHA256" : "");
+      return new TlsLayer(context, IS_COLD ? "TLS_CHACHA20_POLY1305_SHA256" : "", true);
     } catch (GeneralSecurityException | IOException e) {
       throw NetError.ofTls(e.getMessage(), e);
     }

@@ -36,11 +36,12 @@ import org.jspecify.annotations.Nullable;
 ///   [Lane] has connections of its own, so it waits for no other lane. It also uses common ones
 ///   while those are free.
 /// - **Blocking queries and streams** use [SharedConnections] if possible, and otherwise a common
-///   connection. Blocking queries queue for those. A watch without one reads once in each [#TURN]
-///   with a short request, which bounds its delay however long the others keep theirs.
+///   connection. The first [#DIRECT] have sockets of their own. Blocking queries queue for those. A
+///   watch without one reads once in each [#TURN] with a short request, which bounds its delay
+///   however long the others keep theirs.
 /// - **Presence** takes a common connection, if necessary from a watch.
 ///
-/// The sum is 60 common connections, 28 of the lanes, and 10 shared ones.
+/// The sum is 60 common connections, 2 direct ones, 28 of the lanes, and 10 shared ones.
 ///
 /// Threading: thread-safe.
 final class Connections {
@@ -48,6 +49,9 @@ final class Connections {
   static final Duration TURN = Duration.ofSeconds(1);
 
   private static final int COMMON = 60;
+
+  /// So few long requests gain nothing from sharing, and a socket has their answer sooner.
+  private static final int DIRECT = 2;
 
   /// Each turn of a stream closes a connection, whose port stays in use for a minute.
   private static final Duration BETWEEN_STREAM_TURNS = Duration.ofMillis(4);
@@ -79,6 +83,7 @@ final class Connections {
   private final SharedConnections shared;
   private final Set<Lease> open = ConcurrentHashMap.newKeySet();
   private final Semaphore common = new Semaphore(COMMON, true);
+  private final Semaphore direct = new Semaphore(DIRECT);
   private final Map<Lane, Semaphore> lanes = new EnumMap<>(Lane.class);
 
   /// The leases of common connections that presence may take, the oldest first.
@@ -119,6 +124,9 @@ final class Connections {
   /// @param probe see [SharedConnections#open]
   /// @param queues false to wait only while a shared connection is being opened
   Optional<Lease> hold(Supplier<Outgoing> probe, Duration limit, boolean queues) {
+    if (direct.tryAcquire()) {
+      return Optional.of(new Lease(direct, null));
+    }
     long startNanos = System.nanoTime();
     Optional<Lease> stream = share(probe, limit);
     if (stream.isPresent() || shared.isProbing()) {
@@ -227,7 +235,7 @@ final class Connections {
 
     /// Lets presence take the connection of a watch.
     void allowRevocation() {
-      if (connection == null) {
+      if (common.equals(permits)) {
         isRevocable = true;
         revocable.add(this);
       }

@@ -8,7 +8,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,17 +45,16 @@ final class JdkExchange {
     HttpRequest request = request(version, call);
     // The timeout of a request would not cover the body of its response.
     var body = new ResponseBody();
-    var future = client.sendAsync(request, BodyHandlers.ofPublisher());
+    var future = client.sendAsync(request, head -> receiver(call, head.statusCode(), body));
     call.cancellation().onCancel(() -> future.cancel(true));
     try {
       var head = future.get(TimeUnit.NANOSECONDS.convert(call.rest()), TimeUnit.NANOSECONDS);
-      head.body().subscribe(body);
       call.cancellation().onCancel(body::close);
       List<String> lines = new ArrayList<>();
       head.headers().map().forEach((name, all) -> all.forEach(it -> lines.add(name + ": " + it)));
       return call.isStream() && head.statusCode() == 200
           ? new Response(call.request(), body, 200, lines, body)
-          : new Response(call.request(), head.statusCode(), lines, body.readWithin(call));
+          : new Response(call.request(), head.statusCode(), lines, head.body());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
@@ -70,6 +70,18 @@ final class JdkExchange {
         future.cancel(true);
       }
     }
+  }
+
+  /// A stream is complete with its head, and any other response with its body.
+  private static BodySubscriber<byte[]> receiver(Outgoing call, int status, ResponseBody stream) {
+    return call.isStream() && status == 200
+        ? BodySubscribers.mapping(
+            BodySubscribers.ofPublisher(),
+            parts -> {
+              parts.subscribe(stream);
+              return new byte[0];
+            })
+        : BodySubscribers.ofByteArray();
   }
 
   HttpRequest request(HttpClient.Version version, Outgoing call) throws NotConnected {

@@ -12,14 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.consulkv.net.BulkInputStream;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.TimedOut;
-import org.consulkv.protocol.socket.Outgoing;
 
-/// The body of a response of `java.net.http`. Unlike the JDK's input stream, it has a timeout. It
-/// requests data only when the reader needs it.
+/// The body of an endless response of `java.net.http`. Unlike the JDK's input stream, it has a
+/// timeout. It requests data only when the reader needs it.
 ///
 /// Threading: one reader; any thread may close it. The HTTP client's threads pass data through a
 /// queue.
@@ -32,28 +30,17 @@ final class ResponseBody extends BulkInputStream
   private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
   private final Queue<ByteBuffer> unread = new ArrayDeque<>();
-  private Supplier<Duration> timeout = () -> Duration.ofNanos(Long.MAX_VALUE);
+  private Duration timeout = Duration.ofNanos(Long.MAX_VALUE);
   private boolean ended;
 
   private interface Signal {
     void run() throws IOException;
   }
 
-  /// Reads the whole body within the limit of a call.
-  byte[] readWithin(Outgoing call) throws IOException {
-    timeout = call::rest;
-    try {
-      return readAllBytes();
-    } catch (IOException e) {
-      close();
-      throw e instanceof TimedOut ? new TimedOut(call.limit(), null) : e;
-    }
-  }
-
   @Override
   public int read(byte[] into, int offset, int length) throws IOException {
     while (unread.isEmpty() && !ended) {
-      awaitSignal(timeout.get()).run();
+      awaitSignal(timeout).run();
     }
     ByteBuffer buffer = unread.peek();
     if (buffer == null) {
@@ -83,7 +70,7 @@ final class ResponseBody extends BulkInputStream
 
   @Override
   public void setReadTimeout(Duration limit) {
-    timeout = () -> limit;
+    timeout = limit;
   }
 
   @Override

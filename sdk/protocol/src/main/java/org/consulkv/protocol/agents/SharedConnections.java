@@ -13,19 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import org.consulkv.net.HostNames;
 import org.consulkv.net.HttpProxy;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.socket.Outgoing;
 import org.consulkv.protocol.socket.Route;
+import org.consulkv.protocol.socket.TlsLayer;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/2 connections to one agent, which long requests share. They need HTTPS, and no proxy
@@ -72,7 +70,7 @@ final class SharedConnections {
   private final List<Connection> connections = new ArrayList<>();
 
   /// That of the connections. It is replaced when the files for TLS change.
-  private @Nullable SSLContext origin;
+  private @Nullable TlsLayer origin;
 
   private long nextProbeNanos = System.nanoTime();
 
@@ -101,14 +99,14 @@ final class SharedConnections {
       return Optional.empty();
     }
     try {
-      return open(settings.tls().get().context(), settings.token().get().isEmpty(), probe, limit);
+      return open(settings.tls().get(), settings.token().get().isEmpty(), probe, limit);
     } catch (InterruptedException e) {
       throw ClientError.interrupted("the wait for an HTTP/2 connection", e);
     }
   }
 
   private synchronized Optional<Connection> open(
-      SSLContext current, boolean isAnonymous, Supplier<Outgoing> probe, Duration limit)
+      TlsLayer current, boolean isAnonymous, Supplier<Outgoing> probe, Duration limit)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     if (!current.equals(origin)) {
@@ -137,7 +135,7 @@ final class SharedConnections {
   }
 
   /// Returns false during a pause, and if all connections are full.
-  private boolean startProbe(SSLContext tls, Supplier<Outgoing> probe) {
+  private boolean startProbe(TlsLayer tls, Supplier<Outgoing> probe) {
     if (System.nanoTime() - nextProbeNanos < 0) {
       return false;
     }
@@ -173,16 +171,17 @@ final class SharedConnections {
     private int streams;
     private long usedNanos;
 
-    private Connection(SSLContext tls) {
-      SSLParameters parameters = tls.getDefaultSSLParameters();
-      parameters.setServerNames(HostNames.indication(route.serverName()));
+    private Connection(TlsLayer tls) {
+      SSLParameters parameters = tls.context().getDefaultSSLParameters();
+      parameters.setServerNames(tls.indication(route.serverName()));
       HttpProxy proxy = route.proxy();
       HttpClient.Builder builder =
           HttpClient.newBuilder()
               .sslContext(
-                  new GatedTlsContext(tls, route.serverName(), () -> mayConnect.getAndSet(false)))
+                  new GatedTlsContext(
+                      tls.context(), route.serverName(), () -> mayConnect.getAndSet(false)))
               .sslParameters(parameters)
-              .executor(Executors.newVirtualThreadPerTaskExecutor())
+              .executor(Runnable::run) // nothing blocks, so its one thread can do all
               .proxy(
                   proxy == null
                       ? HttpClient.Builder.NO_PROXY
