@@ -90,7 +90,7 @@ final class Agent implements Response.Source {
   /// Sends a blocking query, and closes its lease.
   ///
   /// @return empty if it has lost its connection although the agent may be healthy: to presence, or
-  ///   because a proxy has closed a shared one
+  ///   because a proxy has closed it
   private Optional<Response> block(
       Lease lease, Request request, BlockingQuery query, Duration limit, long startNanos) {
     try (lease) {
@@ -98,7 +98,7 @@ final class Agent implements Response.Source {
       return Optional.of(exchange(lease, request, query, limit, startNanos, false));
     } catch (ClientError e) {
       lease.failed(e);
-      if (e.fault() == NetworkFault.CLOSED && (lease.isRevoked() || lease.isShared())) {
+      if (e.fault() == NetworkFault.CLOSED && (lease.isRevoked() || !lease.isCommon())) {
         return Optional.empty();
       }
       throw e;

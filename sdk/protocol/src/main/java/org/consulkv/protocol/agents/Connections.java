@@ -235,7 +235,7 @@ final class Connections {
 
     /// Lets presence take the connection of a watch.
     void allowRevocation() {
-      if (common.equals(permits)) {
+      if (isCommon()) {
         isRevocable = true;
         revocable.add(this);
       }
@@ -255,8 +255,8 @@ final class Connections {
       return revoked;
     }
 
-    boolean isShared() {
-      return connection != null;
+    boolean isCommon() {
+      return common.equals(permits);
     }
 
     /// Records that the request has failed.

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.consulkv.protocol.http.ClientClock;
@@ -38,6 +39,9 @@ public final class ConnectionPool extends Dialer {
 
   /// Longer than the interval of heartbeats, which thus need no handshakes.
   private static final Duration MAX_IDLE = Duration.ofSeconds(25);
+
+  /// A later close is a failure of the request, and not the end of an idle connection.
+  private static final long CROSSING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Route route;
   private final Supplier<TlsLayer> tls;
@@ -74,6 +78,7 @@ public final class ConnectionPool extends Dialer {
       } catch (IOException e) {
         if (!call.request().isRepeatable()
             || !NetworkFault.isClosed(e)
+            || System.nanoTime() - call.startNanos() > CROSSING_NANOS
             || call.cancellation().isCancelled()) {
           throw e;
         }
