@@ -3,6 +3,7 @@ package org.consulkv.protocol.presence;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
@@ -83,7 +84,7 @@ public final class Registrant {
   }
 
   public static Request registration(Transport agent) {
-    return agent.put("/v1/agent/service/register");
+    return RegistrationCalls.register(agent);
   }
 
   /// Sends the definition.
@@ -168,7 +169,7 @@ public final class Registrant {
       // The agent may ignore the parameter, and have a local instance with this ID.
       from.requireSupport(agent);
     }
-    Request request = named(RegistrationMode.deregistration(agent, id));
+    Request request = named(RegistrationCalls.deregister(agent, id));
     try (Response response = from.addTo(request).send()) {
       if (response.status() != 200) {
         ClientError error = response.unexpected();

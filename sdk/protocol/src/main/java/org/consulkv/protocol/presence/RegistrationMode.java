@@ -1,9 +1,9 @@
 package org.consulkv.protocol.presence;
 
 import java.util.function.Consumer;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.Transport;
@@ -50,7 +50,7 @@ public enum RegistrationMode {
     if (this == AGENTLESS && actual != AGENTLESS) {
       String id = idOf(service);
       try {
-        LOCAL.addTo(deregistration(client, id)).sendOk().close();
+        LOCAL.addTo(RegistrationCalls.deregister(client, id)).sendOk().close();
       } catch (ClientError e) {
         throw unsupported(
             "It has registered " + id + " locally; removing that failed: " + e.text());
@@ -73,10 +73,6 @@ public enum RegistrationMode {
       requireHonoredBy(response, "Nothing was read");
       return response.object();
     }
-  }
-
-  public static Request deregistration(Transport client, String id) {
-    return client.put("/v1/agent/service/deregister/" + PercentEncoding.segment(id));
   }
 
   public static String idOf(JsonObject service) {
@@ -107,7 +103,7 @@ public enum RegistrationMode {
 
   /// Looks up an ID that no instance has, which needs no permission.
   private RegistrationMode ofUnknownId(Transport client) {
-    try (Response response = addTo(client.get("/v1/agent/service/_agentless")).send()) {
+    try (Response response = addTo(RegistrationCalls.service(client, "_agentless")).send()) {
       response.expect(200, 404);
       return of(response);
     }

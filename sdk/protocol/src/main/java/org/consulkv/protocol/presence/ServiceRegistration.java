@@ -9,9 +9,9 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.FailureKind;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
@@ -106,7 +106,7 @@ public final class ServiceRegistration {
   }
 
   private Request registration(boolean replacesChecks) {
-    Request request = Registrant.registration(client.withTimeout(TIMEOUT));
+    Request request = RegistrationCalls.register(client.withTimeout(TIMEOUT));
     request.paramIf(replacesChecks, "replace-existing-checks", "true");
     return request;
   }
@@ -223,8 +223,7 @@ public final class ServiceRegistration {
   /// As [#checks()], with the timeout and retries of another transport.
   public List<JsonObject> checks(Transport agent) {
     String filter = "ServiceID == " + JsonWriter.compact(id);
-    JsonObject checks =
-        registrant.mode().read(agent.get("/v1/agent/checks").param("filter", filter));
+    JsonObject checks = registrant.mode().read(RegistrationCalls.checks(agent, filter));
     return checks.names().stream().map(checks::object).toList();
   }
 
@@ -232,9 +231,7 @@ public final class ServiceRegistration {
   /// unless the agent is one of Consul.
   public void setMaintenance(boolean isOn, String reason) {
     Request request =
-        limited()
-            .put("/v1/agent/service/maintenance/" + PercentEncoding.segment(id))
-            .param("enable", Boolean.toString(isOn));
+        RegistrationCalls.maintenance(limited(), id).param("enable", Boolean.toString(isOn));
     request.paramIfGiven("reason", reason);
     change(() -> registrant.addressed(request).sendOk().close());
   }
@@ -249,11 +246,7 @@ public final class ServiceRegistration {
     if (!isAgentless()) {
       return Optional.empty();
     }
-    Request request =
-        client
-            .forHints()
-            .withTimeout(TIMEOUT)
-            .get("/v1/agent/service/" + PercentEncoding.segment(id));
+    Request request = RegistrationCalls.service(client.forHints().withTimeout(TIMEOUT), id);
     return Optional.of(RegistrationMode.AGENTLESS.read(request).text("Address"));
   }
 
