@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.retry.Retries.Backoff;
 import org.jspecify.annotations.Nullable;

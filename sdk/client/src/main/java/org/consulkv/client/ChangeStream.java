@@ -18,11 +18,11 @@ import java.util.function.UnaryOperator;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.agents.OpenStream;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.TimedOut;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
@@ -218,7 +218,7 @@ final class ChangeStream<K, C> implements Watch {
     long startNanos = System.nanoTime();
     turn.setReadTimeout(CATCH_UP);
     try {
-      while (!received.isEmpty() && SystemClock.rest(CATCH_UP, startNanos).isPositive()) {
+      while (!received.isEmpty() && Durations.rest(CATCH_UP, startNanos).isPositive()) {
         read();
       }
     } catch (TimedOut _) {

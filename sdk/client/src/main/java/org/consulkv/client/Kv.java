@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;

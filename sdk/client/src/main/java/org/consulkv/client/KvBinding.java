@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.protocol.http.Durations;
 
 /// The checks that decide the health of a key: existing checks that it names, and at most one of
 /// its own. By default, the agent at the client's first address probes, or the servers if it has

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.json.JsonObject;
 
 /// One operation of a transaction. It is immutable.

@@ -5,7 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.retry.Retries;
@@ -47,7 +47,7 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
         return;
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
-        if (!e.isTransient() || SystemClock.rest(ttl.plus(BEYOND_TTL), startNanos).isNegative()) {
+        if (!e.isTransient() || Durations.rest(ttl.plus(BEYOND_TTL), startNanos).isNegative()) {
           throw e.explained("cannot release the lock " + contender.key());
         }
         if (backoff.record(e)) {

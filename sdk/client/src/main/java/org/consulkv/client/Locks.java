@@ -2,14 +2,13 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.lock.LockRequests;
@@ -296,17 +295,17 @@ public final class Locks {
         };
     while (true) {
       try {
-        return contender.acquire(SystemClock.rest(wait, startNanos), attempts);
+        return contender.acquire(Durations.rest(wait, startNanos), attempts);
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
-        Duration rest = SystemClock.rest(wait, startNanos);
+        Duration rest = Durations.rest(wait, startNanos);
         if (!e.isTransient() || rest.isNegative()) {
           throw e;
         }
         if (backoff.record(e)) {
           background.report(e.explained("still waiting for the lock " + key));
         }
-        pause(transport, Collections.min(List.of(backoff.next(error), rest)));
+        pause(transport, Durations.min(backoff.next(error), rest));
       }
     }
   }

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -186,7 +186,7 @@ final class QueryWatch<T> implements Watch {
       attempted.countDown();
     }
     if (stale && state().result().index() <= before) {
-      self.pause(SystemClock.rest(STALE_INTERVAL, startNanos));
+      self.pause(Durations.rest(STALE_INTERVAL, startNanos));
     }
   }
 

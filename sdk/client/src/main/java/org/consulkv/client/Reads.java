@@ -1,14 +1,13 @@
 package org.consulkv.client;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ record Reads(
 
   /// A read that callers wait for, and that is worth less than a long delay.
   Answer getSoon(Request read) {
-    Duration limit = Collections.min(List.of(START_LIMIT, transport.timeout()));
+    Duration limit = Durations.min(START_LIMIT, transport.timeout());
     return Answer.to(consistency.apply(read, transport.withTimeout(limit)));
   }
 
@@ -90,7 +89,7 @@ record Reads(
     }
     if (!wasLeaderless.get()) {
       try {
-        return current.apply(Collections.min(List.of(START_LIMIT, transport.timeout())));
+        return current.apply(Durations.min(START_LIMIT, transport.timeout()));
       } catch (ConsulException e) {
         e.requireTransient();
       }

@@ -2,7 +2,6 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,9 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consulkv.protocol.agents.Agents;
+import org.consulkv.protocol.api.RegistrationCalls;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.presence.Heartbeats;
@@ -194,7 +194,7 @@ final class ServiceRegistration implements Registration {
 
   private void run(Background.Task self) {
     heartbeats.run(
-        registered ? SystemClock.rest(interval(), heartbeatNanos) : Duration.ZERO, self::isRunning);
+        registered ? Durations.rest(interval(), heartbeatNanos) : Duration.ZERO, self::isRunning);
   }
 
   private boolean heartbeat() {
@@ -288,7 +288,7 @@ final class ServiceRegistration implements Registration {
     }
     // Moving ends the sessions that name the check, so a short fault is no reason for it.
     Duration grace =
-        Collections.min(List.of(options.ttl().dividedBy(6), MAX_GRACE))
+        Durations.min(options.ttl().dividedBy(6), MAX_GRACE)
             .minusNanos(heartbeatNanos - failingSinceNanos);
     boolean stays = agents.hasSeveralAgents() && !currentAgent.isEmpty() && !grace.isNegative();
     return stays ? agents.at(currentAgent, grace.plus(LEAVE_TIMEOUT)) : agents;
@@ -319,7 +319,7 @@ final class ServiceRegistration implements Registration {
 
   private void define(Agents agent) {
     String notes = notes(agent);
-    Request request = Registrant.registration(agent);
+    Request request = RegistrationCalls.register(agent);
     if (instance.host().isEmpty()) {
       ConnectionEnds.header(agent.address()).forEach(request::header);
     }

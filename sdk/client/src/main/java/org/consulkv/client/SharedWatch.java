@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.consulkv.client.ConsulException.Kind;
+import org.consulkv.protocol.http.Durations;
 
 /// One watch of the instances of a service, for all balancers of a client. Tags are selected here
 /// and not by the agent, so that they need no further connection.

@@ -17,12 +17,12 @@ import org.consulkv.protocol.agents.Connections.Lane;
 import org.consulkv.protocol.agents.Connections.Lease;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.http.RetryAfter;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.http.TimedOut;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.socket.Cancellation;
@@ -71,17 +71,17 @@ final class Agent implements Response.Source {
     long startNanos = System.nanoTime();
     Lane reading = lane == Lane.VITAL ? lane : Lane.WATCH;
     while (true) {
-      Duration wait = SystemClock.rest(query.maxWait(), startNanos);
+      Duration wait = Durations.rest(query.maxWait(), startNanos);
       Optional<Lease> held =
           connections.hold(probe(request), Collections.min(List.of(Connections.TURN, wait)), true);
       if (held.isPresent()) {
-        BlockingQuery rest = query.waiting(SystemClock.rest(query.maxWait(), startNanos));
+        BlockingQuery rest = query.waiting(Durations.rest(query.maxWait(), startNanos));
         return block(held.get(), request, rest, limit, startNanos)
-            .orElseGet(() -> send(request, reading, SystemClock.rest(limit, startNanos)));
+            .orElseGet(() -> send(request, reading, Durations.rest(limit, startNanos)));
       }
-      Response response = send(request, reading, SystemClock.rest(limit, startNanos));
+      Response response = send(request, reading, Durations.rest(limit, startNanos));
       if (!Long.toUnsignedString(response.index()).equals(query.cursor())
-          || SystemClock.rest(query.maxWait(), startNanos).isNegative()) {
+          || Durations.rest(query.maxWait(), startNanos).isNegative()) {
         return response;
       }
     }

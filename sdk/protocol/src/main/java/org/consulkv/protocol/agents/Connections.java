@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.Response;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.socket.Cancellation;
 import org.consulkv.protocol.socket.ConnectionPool;
 import org.consulkv.protocol.socket.Outgoing;
@@ -133,7 +133,7 @@ final class Connections {
       return stream;
     }
     Optional<Lease> lease =
-        acquire(common, queues ? SystemClock.rest(limit, startNanos) : Duration.ZERO);
+        acquire(common, queues ? Durations.rest(limit, startNanos) : Duration.ZERO);
     if (lease.isEmpty()) {
       warn("further watches of this client share connections in rotation, and read once a second");
     }

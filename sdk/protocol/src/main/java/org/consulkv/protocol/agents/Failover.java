@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.RetryBudget;
-import org.consulkv.protocol.http.SystemClock;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.retry.Retries.Alternative;
 import org.consulkv.protocol.retry.Retries.Next;
@@ -181,7 +181,7 @@ record Failover(
     }
 
     private Duration remaining() {
-      return SystemClock.rest(limit, startNanos);
+      return Durations.rest(limit, startNanos);
     }
   }
 }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import org.consulkv.net.HttpProxy;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.SystemClock;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.socket.Outgoing;
 import org.consulkv.protocol.socket.Route;
 import org.consulkv.protocol.socket.TlsLayer;
@@ -120,7 +120,7 @@ final class SharedConnections {
         ready.get().streams++;
         return ready;
       }
-      Duration rest = SystemClock.rest(limit, startNanos);
+      Duration rest = Durations.rest(limit, startNanos);
       if (isProbing() && !rest.isNegative()) {
         TimeUnit.NANOSECONDS.timedWait(this, rest.toNanos());
       } else if (isProbing() || !startProbe(current, probe)) {
@@ -214,9 +214,7 @@ final class SharedConnections {
     }
 
     private void expireIfIdle() {
-      if (state == State.OPEN
-          && streams == 0
-          && SystemClock.rest(MAX_IDLE, usedNanos).isNegative()) {
+      if (state == State.OPEN && streams == 0 && Durations.rest(MAX_IDLE, usedNanos).isNegative()) {
         state = State.UNKNOWN;
       }
     }

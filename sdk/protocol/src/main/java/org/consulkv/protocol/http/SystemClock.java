@@ -16,11 +16,6 @@ public class SystemClock implements ClientClock {
 
   protected SystemClock() {}
 
-  /// Returns what is left of a time; negative after its end.
-  public static Duration rest(Duration limit, long startNanos) {
-    return limit.minusNanos(System.nanoTime() - startNanos);
-  }
-
   @Override
   public long nanos() {
     return System.nanoTime();

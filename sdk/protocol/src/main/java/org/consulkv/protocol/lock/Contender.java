@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.retry.Retries;
@@ -100,14 +101,14 @@ public abstract class Contender {
       }
       boolean isDelayed = attempt.outcome() == Outcome.DELAYED;
       try {
-        await(calls, shorter(isDelayed ? LOCK_DELAY_POLL : session.lease().interval(), rest));
+        await(calls, Durations.min(isDelayed ? LOCK_DELAY_POLL : session.lease().interval(), rest));
       } catch (ClientError e) {
         if (!e.isTransient() && !e.kind().isOutage()) {
           throw e;
         }
         // The next attempt reports an outage.
-        Duration pause = shorter(Retries.pauseAfter(clock, FIRST_PAUSE, e), MAX_PAUSE);
-        clock.pause(shorter(pause, limit.minus(clock.since(startNanos))));
+        Duration pause = Durations.min(Retries.pauseAfter(clock, FIRST_PAUSE, e), MAX_PAUSE);
+        clock.pause(Durations.min(pause, limit.minus(clock.since(startNanos))));
       }
     }
   }
@@ -120,7 +121,7 @@ public abstract class Contender {
 
   /// Returns the time, or the rest of the TTL if that is shorter.
   public Duration limit(Duration time) {
-    return shorter(time, session.lease().remaining(clock.nanos()));
+    return Durations.min(time, session.lease().remaining(clock.nanos()));
   }
 
   /// Renews the session and waits until the holders change or the next renewal is due, but never
@@ -178,9 +179,5 @@ public abstract class Contender {
     LockRequests.Keys keys = through.read(request);
     index = keys.index();
     return keys;
-  }
-
-  static Duration shorter(Duration first, Duration second) {
-    return first.compareTo(second) < 0 ? first : second;
   }
 }

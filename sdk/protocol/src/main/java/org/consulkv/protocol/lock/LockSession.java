@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.protocol.api.SessionCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -110,7 +111,7 @@ public final class LockSession {
         }
         pause = lease.untilDue(clock.nanos());
       } catch (ClientError e) {
-        pause = Contender.shorter(Retries.pauseAfter(clock, RETRY, e), MAX_RETRY);
+        pause = Durations.min(Retries.pauseAfter(clock, RETRY, e), MAX_RETRY);
       }
     }
     return false;
@@ -128,8 +129,6 @@ public final class LockSession {
 
   /// Rounds up to milliseconds, because the API reads zero as "not set".
   private static String format(Duration time) {
-    return time.getNano() == 0
-        ? time.getSeconds() + "s"
-        : time.plusNanos(999_999).toMillis() + "ms";
+    return time.getNano() == 0 ? time.getSeconds() + "s" : Durations.format(time);
   }
 }

@@ -83,13 +83,9 @@ public final class Registrant {
     return mode;
   }
 
-  public static Request registration(Transport agent) {
-    return RegistrationCalls.register(agent);
-  }
-
   /// Sends the definition.
   ///
-  /// @param request a [#registration]
+  /// @param request a [RegistrationCalls#register]
   public void define(Request request, JsonObject service) {
     String token = request.transport().token();
     request.header(HEADER, startMicros + (takesOver ? TAKEOVER : ""));

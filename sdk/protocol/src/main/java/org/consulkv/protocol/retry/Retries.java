@@ -5,6 +5,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.RetryBudget;
 import org.consulkv.protocol.http.Transport;
@@ -59,7 +60,7 @@ public final class Retries {
   /// longer if a [ClientError] has asked for that.
   public static Duration pauseAfter(ClientClock clock, Duration planned, Throwable failure) {
     Duration asked = failure instanceof ClientError error ? error.retryAfter() : Duration.ZERO;
-    return jittered(clock, planned, min(asked, MAX_LOOP_PAUSE));
+    return jittered(clock, planned, Durations.min(asked, MAX_LOOP_PAUSE));
   }
 
   /// Returns the pause before a retry that no error has caused.
@@ -73,10 +74,6 @@ public final class Retries {
     double extra = clock.random() / 2;
     return Duration.ofMillis(
         (long) Math.max(planned.toMillis() * (0.75 + extra), retryAfter.toMillis() * (1 + extra)));
-  }
-
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) <= 0 ? one : other;
   }
 
   /// What a transport does after a failed attempt.
@@ -165,7 +162,7 @@ public final class Retries {
       Duration elapsed = Duration.ofNanos(nowNanos - startNanos);
       if (error.isRefusal() && !error.effect().equals("unknown")) {
         if (refusalEnd == null) {
-          refusalEnd = min(limit, elapsed.plus(refusalLimit));
+          refusalEnd = Durations.min(limit, elapsed.plus(refusalLimit));
         }
         return state == State.PAUSED && budget.tryTake()
             ? attempt(Next.SAME_AGENT, State.PAID)
@@ -218,7 +215,8 @@ public final class Retries {
         return new Step(Next.GIVE_UP);
       }
       state = State.PAUSED;
-      return new Step(Next.PAUSE, min(longest, jittered(clock, MIN_PAUSE, error.retryAfter())));
+      return new Step(
+          Next.PAUSE, Durations.min(longest, jittered(clock, MIN_PAUSE, error.retryAfter())));
     }
   }
 
@@ -226,7 +224,7 @@ public final class Retries {
   ///
   /// @param failures in a row, from 1
   public static Duration doubling(Duration first, int failures, Duration max) {
-    return min(max, first.multipliedBy(1L << Math.min(failures - 1, 30)));
+    return Durations.min(max, first.multipliedBy(1L << Math.min(failures - 1, 30)));
   }
 
   /// The failures in a row of an endless loop: which to report, and how long to pause.
