@@ -16,6 +16,7 @@ import org.consulkv.limits.overload.AdmissionQueue;
 import org.consulkv.limits.overload.AdmissionQueue.Permit;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.consulkv.routing.acl.AgentTokens;
@@ -64,7 +65,7 @@ class DoctorOnAgentsTest {
   static void publish(TestAgent agent, String id, Publication publication) {
     JsonObject check =
         new JsonObject()
-            .put("CheckID", Publication.checkId(id))
+            .put("CheckID", Registrant.carrierId(id))
             .put("Name", "Configuration")
             .put("ServiceID", id)
             .put("Status", "passing")

@@ -84,8 +84,7 @@ public record SyncedPrefix(
           modifyIndexes.put(name, pair.modifyIndex());
         }
       }
-      boolean filtered = response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
-      return new SyncedPrefix(prefix, index, filtered, values, flags, modifyIndexes);
+      return new SyncedPrefix(prefix, index, response.isFiltered(), values, flags, modifyIndexes);
     }
   }
 
@@ -133,8 +132,7 @@ public record SyncedPrefix(
         throw new ClientError(response.unexpected().text() + largestValue(plan));
       }
       response.expect(200);
-      JsonObject result = response.requiredObject();
-      return OptionalLong.of(result.number("Index"));
+      return OptionalLong.of(response.requiredObject().number("Index"));
     }
   }
 

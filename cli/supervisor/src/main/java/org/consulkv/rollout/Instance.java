@@ -9,6 +9,7 @@ import org.consulkv.base.check.RestartReason;
 import org.consulkv.base.check.StartingOutput;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
 import org.jspecify.annotations.Nullable;
 
 /// An instance of a service, as a rollout sees it.
@@ -44,19 +45,7 @@ public record Instance(
       State state,
       String problem,
       @Nullable Publication publication) {
-    this(node, id, createIndex, state, problem, publication, false);
-  }
-
-  /// An instance that is present, and whose checks have a verdict.
-  public Instance(
-      String node,
-      String id,
-      long createIndex,
-      State state,
-      String problem,
-      @Nullable Publication publication,
-      boolean isRestarting) {
-    this(node, id, createIndex, state, problem, publication, isRestarting, false, false, false, 0);
+    this(node, id, createIndex, state, problem, publication, false, false, false, false, 0);
   }
 
   /// Of the states of an instance's checks, the last in this list is the state of the instance.
@@ -95,7 +84,7 @@ public record Instance(
     boolean isOutOfContact = false;
     long failingIndex = Long.MAX_VALUE;
     for (JsonObject check : checks) {
-      if (check.text("CheckID").equals(Publication.checkId(id))) {
+      if (check.text("CheckID").equals(Registrant.carrierId(id))) {
         publication = Publication.parse(check.text("Notes")).orElse(null);
       }
       State own = state(check, id, restarts);

@@ -56,10 +56,7 @@ public record InstanceList(List<Instance> instances, boolean isFiltered, String 
       while (response.nextElement() instanceof JsonObject entry) {
         instances.add(Instance.of(entry));
       }
-      return new InstanceList(
-          instances,
-          response.header("X-Consul-Results-Filtered-By-ACLs").equals("true"),
-          TimelineHeader.of(response));
+      return new InstanceList(instances, response.isFiltered(), TimelineHeader.of(response));
     }
   }
 }

@@ -92,10 +92,6 @@ public record Publication(
     return Stream.concat(Stream.of(prefix), otherPrefixes.stream());
   }
 
-  public static String checkId(String serviceId) {
-    return Registrant.carrierId(serviceId);
-  }
-
   /// Bounds a reason, because every reader of the service gets it with each list.
   public static String shortened(String reason) {
     return reason.codePointCount(0, reason.length()) <= MAX_REASON_LENGTH
@@ -337,7 +333,7 @@ public record Publication(
 
   /// Returns what a check of the HTTP API publishes; empty for a health check.
   public static Optional<Publication> in(JsonObject check) {
-    return check.text("CheckID").equals(checkId(check.text("ServiceID")))
+    return check.text("CheckID").equals(Registrant.carrierId(check.text("ServiceID")))
         ? parse(check.text("Notes"))
         : Optional.empty();
   }

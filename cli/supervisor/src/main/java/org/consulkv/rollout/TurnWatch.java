@@ -1,13 +1,12 @@
 package org.consulkv.rollout;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.retry.Retries;
 import org.consulkv.protocol.watch.QueryCursor;
@@ -66,9 +65,7 @@ public final class TurnWatch {
           }
           case Turn.Wait waiting -> {
             reason = waiting.reason();
-            wait =
-                Collections.min(
-                    List.of(Objects.requireNonNullElse(waiting.remaining(), WAIT), WAIT));
+            wait = Durations.min(Objects.requireNonNullElse(waiting.remaining(), WAIT), WAIT);
           }
         }
       } catch (ClientError e) {

@@ -1,8 +1,6 @@
 package org.consulkv.supervisor;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import org.consulkv.directory.AtomicDirectory.Generation;
 import org.consulkv.folder.FolderWatch;
 import org.consulkv.protocol.http.ClientClock;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Waves;
 import org.consulkv.supervisor.Preparation.Outcome;
@@ -120,7 +119,7 @@ final class Change {
         instanceof Preparation.Faulted again) {
       return faulted(fault.keys(), again.reason());
     }
-    pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
+    pause = Durations.min(pause.multipliedBy(2), MAX_PAUSE);
     return awaitTurn(fault.keys(), own);
   }
 

@@ -78,19 +78,8 @@ public final class Configuration implements AutoCloseable {
     return load(options, timing, registration, client, clock, files, output);
   }
 
-  /// As the other `load`, but with any files, and with the threads of the client's clock.
+  /// As the other `load`, but with any files, and with the threads of any clock.
   public static Configuration load(
-      Options options,
-      Restart.Timing timing,
-      ServiceRegistration registration,
-      Transport client,
-      FileStore files,
-      Output output)
-      throws InterruptedException {
-    return load(options, timing, registration, client, client.clock(), files, output);
-  }
-
-  private static Configuration load(
       Options options,
       Restart.Timing timing,
       ServiceRegistration registration,

@@ -6,6 +6,7 @@ import java.util.List;
 import org.consulkv.base.check.RestartReason;
 import org.consulkv.base.check.StartingOutput;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Instance.State;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class InstanceTest {
             instance(
                 check(PROBE, "critical", "500\n"),
                 check(PROCESS, "warning", "slow"),
-                check(Publication.checkId("web1"), "passing", "")
+                check(Registrant.carrierId("web1"), "passing", "")
                     .put("Notes", published.toNotes())))
         .isEqualTo(new Instance("n", "web1", 5, State.FAILING, PROBE + ": 500", published));
   }

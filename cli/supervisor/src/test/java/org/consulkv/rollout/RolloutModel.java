@@ -236,7 +236,17 @@ final class RolloutModel {
 
     Instance instance() {
       return new Instance(
-          "node", "web" + number, number, state(), "", published, state() == State.STARTING);
+          "node",
+          "web" + number,
+          number,
+          state(),
+          "",
+          published,
+          state() == State.STARTING,
+          false,
+          false,
+          false,
+          0);
     }
 
     void runProgram() {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.consulkv.base.check.GraceOutput;
 import org.consulkv.base.check.PresenceOutput;
 import org.consulkv.protocol.json.JsonObject;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Instance.State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,7 +227,11 @@ class TurnTest {
             listed.state(),
             "",
             published.claiming(turn.claim()),
-            listed.isRestarting());
+            listed.isRestarting(),
+            false,
+            false,
+            false,
+            0);
   }
 
   private static List<Instance> list(State stateOfFirst, Publication first) {
@@ -238,7 +243,18 @@ class TurnTest {
   }
 
   private static Instance restarting(int number, Publication published) {
-    return new Instance("node", "web" + number, number, State.STARTING, "", published, true);
+    return new Instance(
+        "node",
+        "web" + number,
+        number,
+        State.STARTING,
+        "",
+        published,
+        true,
+        false,
+        false,
+        false,
+        0);
   }
 
   private static Instance withCriticalProbe(Publication published, String output) {
@@ -265,7 +281,7 @@ class TurnTest {
             .put("Output", output);
     JsonObject configuration =
         new JsonObject()
-            .put("CheckID", Publication.checkId("web2"))
+            .put("CheckID", Registrant.carrierId("web2"))
             .put("Status", "passing")
             .put("Notes", published.toNotes());
     return Instance.of(

@@ -70,8 +70,7 @@ public record WatchKeys(Transport transport, String name) {
 
   /// Returns false if the key is missing, or a transaction is rolled back.
   private static boolean send(Request write) {
-    try (Response response = write.send()) {
-      response.expect(200, 404, 409);
+    try (Response response = write.sendExpecting(200, 404, 409)) {
       var _ = response.bytes();
       return response.status() == 200;
     }

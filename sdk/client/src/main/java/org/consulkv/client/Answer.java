@@ -140,15 +140,11 @@ final class Answer {
     return hasFlag("stale") || response.header("X-Consul-Effective-Consistency").equals("stale");
   }
 
-  boolean isFiltered() {
-    return response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
-  }
-
   /// Returns the end of a message about missing data, if access control may be the reason;
   /// otherwise nothing. Agents report filtering only to callers with a token. They deny a single
   /// key openly.
   String hiddenNote() {
-    if (isFiltered()) {
+    if (response.isFiltered()) {
       return "; ACLs hid data that the token may not read";
     }
     Request request = response.request();

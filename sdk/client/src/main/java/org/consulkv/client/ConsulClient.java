@@ -105,7 +105,7 @@ public final class ConsulClient implements AutoCloseable {
 
   /// Returns the keys, with transactions and watches. Does not block.
   public Kv kv() {
-    return new Kv(reads);
+    return new Kv(reads, "");
   }
 
   /// Returns locks, semaphores and leader election, with a TTL and a lock delay of 15 seconds. Does
@@ -116,7 +116,7 @@ public final class ConsulClient implements AutoCloseable {
 
   /// Returns service registration and discovery. Does not block.
   public Services services() {
-    return new Services(reads);
+    return new Services(reads, "");
   }
 
   /// Gets the certificate of a service for mutual TLS, and keeps it up to date. The token needs

@@ -40,11 +40,7 @@ public final class Kv {
   /// The reason for the writes; empty for none.
   private final String message;
 
-  Kv(Reads reads) {
-    this(reads, "");
-  }
-
-  private Kv(Reads reads, String message) {
+  Kv(Reads reads, String message) {
     this.message = message;
     this.transport = reads.transport();
     this.reads = reads;
@@ -67,8 +63,7 @@ public final class Kv {
 
   /// Sends a write with the message.
   private Answer write(Request request) {
-    request.paramIfGiven("message", message);
-    return Answer.to(request);
+    return Answer.to(request.paramIfGiven("message", message));
   }
 
   /// Returns the entry of a key, if it exists.
@@ -558,8 +553,7 @@ public final class Kv {
   }
 
   static Optional<KvEntry> first(@Nullable Object list) {
-    List<KvEntry> entries = entries(list);
-    return entries.isEmpty() ? Optional.empty() : Optional.of(entries.getFirst());
+    return entries(list).stream().findFirst();
   }
 
   static List<KvEntry> entries(@Nullable Object list) {

@@ -229,7 +229,7 @@ public final class KvPrefixes {
   private record Doubt(String message, boolean isLasting) {}
 
   private boolean hidesKeys(String prefix) {
-    return Answer.to(reads.tree(prefix).param("stale", "")).isFiltered();
+    return Answer.to(reads.tree(prefix).param("stale", "")).response().isFiltered();
   }
 
   /// Finds what [#hidesKeys] cannot: agents omit that header if the request has no token, and

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Durations;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.lock.LockRequests;
@@ -179,7 +180,7 @@ public final class Locks {
   }
 
   private static LockRequests requests(Agents agents) {
-    return new LockRequests(agents, LockRequests::sendOnce);
+    return new LockRequests(agents, Request::sendExpecting);
   }
 
   /// A failed node ends its sessions before their TTL, and the holder may not notice that. That is

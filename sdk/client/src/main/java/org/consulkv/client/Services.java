@@ -36,11 +36,7 @@ public final class Services {
   /// Empty for that of the client.
   private final String datacenter;
 
-  Services(Reads reads) {
-    this(reads, "");
-  }
-
-  private Services(Reads reads, String datacenter) {
+  Services(Reads reads, String datacenter) {
     this.reads = reads;
     this.datacenter = datacenter;
   }
@@ -276,8 +272,7 @@ public final class Services {
   }
 
   private Request inDatacenter(Request read) {
-    read.paramIfGiven("dc", datacenter);
-    return read;
+    return read.paramIfGiven("dc", datacenter);
   }
 
   static ServiceInstance instance(JsonObject health) {

@@ -23,17 +23,11 @@ import org.consulkv.protocol.http.Request;
 /// and its rest, a line with the index, and the result. Failures are reported, and never thrown.
 ///
 /// Threading: thread-safe; files are replaced atomically.
-final class StateDirectory {
-  private final Path directory;
-  private final String scope;
-  private final Consumer<RuntimeException> onError;
+record StateDirectory(Path directory, String scope, Consumer<RuntimeException> onError) {
 
   /// @param scope the parameters that all queries of the client have, such as the datacenter
   /// @throws IllegalArgumentException if the directory cannot be created
-  StateDirectory(Path directory, String scope, Consumer<RuntimeException> onError) {
-    this.directory = directory;
-    this.scope = scope;
-    this.onError = onError;
+  StateDirectory {
     try {
       if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         var ownerOnly = PosixFilePermissions.fromString("rwx------");

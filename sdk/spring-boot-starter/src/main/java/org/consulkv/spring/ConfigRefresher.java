@@ -3,7 +3,6 @@ package org.consulkv.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.consulkv.client.ConsulException;
 import org.consulkv.client.KvEntry;
 import org.consulkv.client.KvPrefixes;
 import org.consulkv.client.KvSnapshot;
+import org.consulkv.protocol.http.Durations;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -279,7 +279,7 @@ final class ConfigRefresher
       boolean retries = e instanceof BeanFailure;
       log(new Refused(reason + (retries ? " retry_in=" + retry.toSeconds() + "s" : "")));
       if (retries) {
-        Duration next = Collections.min(List.of(retry.multipliedBy(2), LAST_RETRY));
+        Duration next = Durations.min(retry.multipliedBy(2), LAST_RETRY);
         after(
             retry,
             () ->

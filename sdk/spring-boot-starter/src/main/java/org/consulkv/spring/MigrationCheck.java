@@ -26,20 +26,13 @@ import org.springframework.core.io.ResourceLoader;
 
 /// Reports the settings of Spring Cloud Consul that have no effect. It runs before beans are
 /// created, because one that lacks its keys would fail with a less helpful message.
-final class MigrationCheck implements BeanFactoryPostProcessor {
+record MigrationCheck(Environment environment, ResourceLoader resources)
+    implements BeanFactoryPostProcessor {
   private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
   private static final String PREFIX = "spring.cloud.consul";
   private static final String ADD_IMPORT =
       "Add spring.config.import=consul-kv: to application.properties or application.yml, or set"
           + " consul-kv.config.enabled=false if the application has no keys";
-
-  private final Environment environment;
-  private final ResourceLoader resources;
-
-  MigrationCheck(Environment environment, ResourceLoader resources) {
-    this.environment = environment;
-    this.resources = resources;
-  }
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {

@@ -69,7 +69,7 @@ class RestoredFencingTest {
     var kv =
         new LockRequests(
             new SimulatedTransport(caller, () -> caller.cluster().nodes().getFirst()),
-            LockRequests::sendOnce);
+            org.consulkv.protocol.http.Request::sendExpecting);
     var settings =
         new LockSettings(
             "client", Duration.ofSeconds(10), Duration.ZERO, "locks", List.of(), "", false);

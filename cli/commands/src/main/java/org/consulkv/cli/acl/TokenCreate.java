@@ -4,7 +4,6 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.services.HclReader;
 import org.consulkv.protocol.json.JsonObject;
 
@@ -18,7 +17,7 @@ public final class TokenCreate extends AclWriteCommand {
       flags.string("secret", "UUID", "Secret to use instead of a random one");
   private final Flag local = flags.toggle("local", "Makes the token valid only in this datacenter");
   private final Flag expires =
-      flags.declare("expires-ttl", FlagKind.DURATION, "", "Makes the token expire after this time");
+      flags.duration("expires-ttl", "", "Makes the token expire after this time");
   private final SinkFlags sink = new SinkFlags(flags);
 
   public TokenCreate(HclReader hcl) {

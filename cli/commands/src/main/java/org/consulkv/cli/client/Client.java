@@ -42,19 +42,11 @@ public final class Client implements Transport {
 
   /// @param ages measures the age of connections
   Client(ClientConfig config, ClientClock ages) {
-    this(config, AgentAddress.parse(config.address(), config.tls()), ages, true);
+    this(config, AgentAddress.parse(config.address(), config.tls()), ages);
   }
 
-  private Client(ClientConfig config, AgentAddress target, ClientClock ages, boolean isForAgent) {
-    this(
-        config,
-        target,
-        config.token(),
-        null,
-        new Usage(),
-        new ConnectionReuse(ages),
-        null,
-        isForAgent);
+  private Client(ClientConfig config, AgentAddress target, ClientClock ages) {
+    this(config, target, config.token(), null, new Usage(), new ConnectionReuse(ages), null, true);
   }
 
   private Client(
@@ -90,7 +82,9 @@ public final class Client implements Transport {
     }
     var config = ClientConfig.of(url, verifyTls);
     return () ->
-        new Client(config, to.server(), SystemClock.INSTANCE, false).request(method, to.location());
+        new Client(config, to.server(), SystemClock.INSTANCE)
+            .toOtherServer()
+            .request(method, to.location());
   }
 
   /// Lets this client and those derived from it send requests on [a recent
@@ -156,8 +150,7 @@ public final class Client implements Transport {
     var request = new Request(this, method, path);
     request.paramIfGiven("dc", config.datacenter());
     request.paramIfGiven("ns", config.namespace());
-    request.paramIfGiven("partition", config.partition());
-    return request;
+    return request.paramIfGiven("partition", config.partition());
   }
 
   @Override
@@ -282,7 +275,7 @@ public final class Client implements Transport {
 
     void addRead(Response response) {
       reads.incrementAndGet();
-      if (response.header("X-Consul-Results-Filtered-By-Acls").equals("true")) {
+      if (response.isFiltered()) {
         filtered = true;
       }
       if (response.header("X-Consul-Below-Threshold").equals("true")) {

@@ -17,7 +17,7 @@ import org.consulkv.protocol.json.JsonObject;
 /// A command only prints the text of a [ClientError], at its end or before a retry, and the hints
 /// follow. A failure that it handles silently gets none. A response is explained by its
 /// [FailureKind], and a missing one by the error of the network or of TLS.
-public final class Advice {
+public record Advice(Client client, Options options) {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final String DOCTOR = "Run \"consul doctor\" to find the cause.";
 
@@ -41,14 +41,6 @@ public final class Advice {
   /// @param tokenSource the one that has passed the token, if there is a token
   /// @param tlsPrefix the text before `ca-file` and the other options of TLS
   public record Options(String address, String token, String tokenSource, String tlsPrefix) {}
-
-  private final Client client;
-  private final Options options;
-
-  private Advice(Client client, Options options) {
-    this.client = client;
-    this.options = options;
-  }
 
   /// Explains the failures of this client, and of those derived from it, when they are printed.
   /// Also explains results that a health threshold has changed.

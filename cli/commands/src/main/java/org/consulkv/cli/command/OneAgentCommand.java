@@ -41,8 +41,7 @@ public abstract class OneAgentCommand extends ClientCommand {
         client
             .request("GET", "/v1/agent/version")
             .header("X-Consul-Agent", "node=" + NodeNames.VIRTUAL)
-            .send()) {
-      response.expect(MISDIRECTED, 200, 404);
+            .sendExpecting(MISDIRECTED, 200, 404)) {
       if (response.status() != MISDIRECTED) {
         throw new CommandError(
             "Error! Nothing was done: the agent does not support -node, which needs consul-kv",

@@ -41,10 +41,9 @@ public final class Debug extends OneAgentCommand {
   private final Flag capture =
       flags.list("capture", "TARGET", "Collects only this target instead of all");
   private final Flag duration =
-      flags.declare(
-          "duration", FlagKind.DURATION, "5m0s", "Duration of the recording; at least 10s");
+      flags.duration("duration", "5m0s", "Duration of the recording; at least 10s");
   private final Flag interval =
-      flags.declare("interval", FlagKind.DURATION, "30s", "Metrics sampling interval; at least 5s");
+      flags.duration("interval", "30s", "Metrics sampling interval; at least 5s");
   private final Flag output =
       flags.string(
           "output", "PATH", "Where to write, without .tar.gz; consul-debug-TIME if omitted");

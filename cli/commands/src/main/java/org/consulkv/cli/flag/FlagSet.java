@@ -67,6 +67,17 @@ public final class FlagSet {
     return add(name, FlagKind.LIST, valueName, description);
   }
 
+  /// A string that Consul would ignore; see [Flag#asExtension].
+  @CheckReturnValue
+  public Flag extension(String name, String valueName, String description) {
+    return string(name, valueName, description).asExtension();
+  }
+
+  @CheckReturnValue
+  public Flag duration(String name, String defaultValue, String description) {
+    return declare(name, FlagKind.DURATION, defaultValue, description);
+  }
+
   private Flag add(String name, FlagKind kind, String valueName, String description) {
     Flag flag = new Flag(name, kind, valueName, description, section);
     flags.add(flag);

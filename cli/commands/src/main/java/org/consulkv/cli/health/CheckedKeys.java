@@ -47,7 +47,7 @@ record CheckedKeys(
         counts.merge(Severity.CRITICAL, page.number("Critical"), Long::sum);
         counts.merge(Severity.WARNING, page.number("Warning"), Long::sum);
         counts.merge(Severity.PASSING, page.number("Passing"), Long::sum);
-        filtered |= response.header("X-Consul-Results-Filtered-By-Acls").equals("true");
+        filtered |= response.isFiltered();
         firstIndex = after.isEmpty() ? response.header("X-Consul-Index") : firstIndex;
         after = page.text("Next");
       }

@@ -119,7 +119,7 @@ public final class Health extends ClientCommand {
       return ExitCode.FAILED;
     }
     CheckListing report = report(result, service);
-    if (isJson()) {
+    if (format.isJson()) {
       terminal.printData(JsonWriter.indented(report.shown(), "    "));
     } else {
       Color.printReport(report.text(), terminal);
@@ -184,7 +184,7 @@ public final class Health extends ClientCommand {
           elements,
           omitted,
           response.header("X-Consul-Index"),
-          response.header("X-Consul-Results-Filtered-By-Acls").equals("true") || keys.filtered(),
+          response.isFiltered() || keys.filtered(),
           keys,
           removed);
     }
@@ -246,10 +246,6 @@ public final class Health extends ClientCommand {
         : "Error! The service has no instances that the token may read: " + service;
   }
 
-  private boolean isJson() {
-    return format.isJson();
-  }
-
   private CheckListing report(Result result, String service) {
     List<JsonObject> checks =
         service.isEmpty()
@@ -268,7 +264,7 @@ public final class Health extends ClientCommand {
       for (Result result = first; ; result = next(result, client, service, terminal)) {
         CheckListing report = report(result, service);
         String json = JsonWriter.compact(report.shown());
-        String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
+        String content = result.isEmpty() + json + (format.isJson() ? "" : report.summary());
         List<String> notices = notices(result, report, client, service);
         if (!notices.equals(printedNotices)) {
           notices.forEach(terminal::error);
@@ -280,13 +276,11 @@ public final class Health extends ClientCommand {
         printed = content;
         if (result.isEmpty()) {
           terminal.error(notFound(service));
+        } else if (format.isJson()) {
+          terminal.printData(json);
         } else {
-          if (isJson()) {
-            terminal.printData(json);
-          } else {
-            Color.printReport(report.text(), terminal);
-            terminal.print("");
-          }
+          Color.printReport(report.text(), terminal);
+          terminal.print("");
         }
       }
     } catch (InterruptedException e) {

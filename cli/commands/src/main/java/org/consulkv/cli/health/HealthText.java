@@ -53,8 +53,7 @@ public final class HealthText {
   /// Reads a report that only adds notices. It has none if the agent lacks or denies it.
   static List<String> notices(
       Request request, String failure, Function<Response, List<String>> describe) {
-    try (Response response = request.send()) {
-      response.expect(200, 403, 404);
+    try (Response response = request.sendExpecting(200, 403, 404)) {
       return response.status() == 200 ? describe.apply(response) : List.of();
     } catch (ClientError e) {
       return List.of(failure + ": " + e.text());

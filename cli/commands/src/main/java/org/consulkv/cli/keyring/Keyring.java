@@ -119,8 +119,8 @@ public final class Keyring extends ClientCommand {
   }
 
   private Request relayed(Request request) {
-    request.paramIf(relayFactor.number() != 0, "relay-factor", Long.toString(relayFactor.number()));
-    return request;
+    return request.paramIf(
+        relayFactor.number() != 0, "relay-factor", Long.toString(relayFactor.number()));
   }
 
   private int show(Client client, Terminal terminal) {

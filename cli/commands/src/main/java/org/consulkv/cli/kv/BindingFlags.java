@@ -33,56 +33,34 @@ final class BindingFlags {
             .list("agentless-check", "ID", "Binds the key to a check of an instance with no agent")
             .asExtension();
     deleteAfter =
-        flags
-            .string(
-                "delete-after", "DURATION", "Deletes the key once it has been critical this long")
-            .asExtension();
+        flags.extension(
+            "delete-after", "DURATION", "Deletes the key once it has been critical this long");
     probeFrom =
-        flags
-            .string(
-                "probe-from", "WHO", "Where the check runs: agent (the one you call) or servers")
-            .asExtension();
+        flags.extension(
+            "probe-from", "WHO", "Where the check runs: agent (the one you call) or servers");
     targets =
         List.of(
-            flags
-                .string("http", "URL", "Adds an HTTP check of this URL, as in http://{value}/ready")
-                .asExtension(),
-            flags
-                .string("tcp", "HOST:PORT", "Adds a TCP check of this address; accepts {value}")
-                .asExtension(),
-            flags
-                .string("grpc", "HOST:PORT", "Adds a gRPC check of this address; accepts {value}")
-                .asExtension());
+            flags.extension(
+                "http", "URL", "Adds an HTTP check of this URL, as in http://{value}/ready"),
+            flags.extension(
+                "tcp", "HOST:PORT", "Adds a TCP check of this address; accepts {value}"),
+            flags.extension(
+                "grpc", "HOST:PORT", "Adds a gRPC check of this address; accepts {value}"));
     ownValues =
         List.of(
-            flags
-                .string(
-                    "check-ttl", "DURATION", "Adds a TTL check that needs a heartbeat this often")
-                .asExtension(),
-            flags
-                .string(
-                    "interval",
-                    "DURATION",
-                    "Check interval for -http, -tcp or -grpc; 10s if omitted")
-                .asExtension(),
-            flags.string("timeout", "DURATION", "Health check timeout").asExtension(),
-            flags
-                .string(
-                    "expect-status",
-                    "CODES",
-                    "Status codes that pass the -http check, as in 200,204")
-                .asExtension(),
-            flags
-                .string("expect-body", "REGEXP", "Pattern that the -http response body must match")
-                .asExtension(),
-            flags
-                .string(
-                    "reject-body", "REGEXP", "Pattern that the -http response body must not match")
-                .asExtension(),
-            flags
-                .string(
-                    "grace", "DURATION", "Grace period in which a new check's failures are ignored")
-                .asExtension());
+            flags.extension(
+                "check-ttl", "DURATION", "Adds a TTL check that needs a heartbeat this often"),
+            flags.extension(
+                "interval", "DURATION", "Check interval for -http, -tcp or -grpc; 10s if omitted"),
+            flags.extension("timeout", "DURATION", "Health check timeout"),
+            flags.extension(
+                "expect-status", "CODES", "Status codes that pass the -http check, as in 200,204"),
+            flags.extension(
+                "expect-body", "REGEXP", "Pattern that the -http response body must match"),
+            flags.extension(
+                "reject-body", "REGEXP", "Pattern that the -http response body must not match"),
+            flags.extension(
+                "grace", "DURATION", "Grace period in which a new check's failures are ignored"));
     switches =
         List.of(
             flags

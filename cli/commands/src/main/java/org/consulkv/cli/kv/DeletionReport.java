@@ -57,7 +57,7 @@ final class DeletionReport {
   private void count() {
     try (Response response = KvCalls.read(get("kv").param("keys", ""))) {
       KvPair.elements(response).forEachRemaining(name -> add(JsonObject.textOf(name)));
-      counted = !response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+      counted = !response.isFiltered();
     } catch (ClientError _) {
       // The report says that the number is unknown.
     }

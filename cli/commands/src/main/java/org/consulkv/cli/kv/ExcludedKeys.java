@@ -22,10 +22,8 @@ final class ExcludedKeys {
 
   private static boolean isHidden(Client client, String folder) {
     Request names = KvCalls.keys(client, folder).param("limit", "1");
-    try (Response response = names.send()) {
-      response.expect(200, FORBIDDEN, 404);
-      return response.status() == FORBIDDEN
-          || response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+    try (Response response = names.sendExpecting(200, FORBIDDEN, 404)) {
+      return response.status() == FORBIDDEN || response.isFiltered();
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.guard.Guard;
 import org.consulkv.guard.GuardedWrite;
@@ -40,12 +39,7 @@ final class GuardFlags {
   GuardFlags(FlagSet flags) {
     this.flags = flags;
     services = flags.list("guard", "SERVICE", "Undoes the write if it makes this service fail");
-    bake =
-        flags.declare(
-            "bake",
-            FlagKind.DURATION,
-            "1m",
-            "Time for which the -guard services must stay passing");
+    bake = flags.duration("bake", "1m", "Time for which the -guard services must stay passing");
     allowEmpty =
         flags.toggle("guard-allow-empty", "Writes also if a -guard service has no instances yet");
   }

@@ -27,12 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// `consul kv diff`.
 public final class KvDiff extends ClientCommand {
   private final Flag from =
-      flags
-          .string(
-              "from",
-              "POINT",
-              "Point in history of the old values; without it, the last change is shown")
-          .asExtension();
+      flags.extension(
+          "from",
+          "POINT",
+          "Point in history of the old values; without it, the last change is shown");
   private final Flag to =
       flags.string("to", "POINT", "Point in history of the new values").byDefault("now");
   private final Flag recurse =

@@ -34,7 +34,7 @@ public final class KvGet extends ClientCommand {
           .byDefault("/");
 
   private final Flag at =
-      flags.string("at", "POINT", "Reads the state at this point in the history").asExtension();
+      flags.extension("at", "POINT", "Reads the state at this point in the history");
   private final Flag ttl =
       flags.toggle("ttl", "Prints the remaining lifetime instead of the value").asExtension();
   private final Flag passing =
@@ -47,17 +47,12 @@ public final class KvGet extends ClientCommand {
   /// They are sent as parameters of the same name.
   private final List<Flag> listFlags =
       List.of(
-          flags
-              .string(
-                  "filter", "EXPRESSION", "Lists only keys that match, such as 'JSON.port > 1024'")
-              .asExtension(),
-          flags.string("depth", "N", "Descends at most N levels below the prefix").asExtension(),
-          flags
-              .string("limit", "N", "Stops after N results, and prints a cursor on standard error")
-              .asExtension(),
-          flags
-              .string("cursor", "CURSOR", "Continues a list that -limit has truncated")
-              .asExtension());
+          flags.extension(
+              "filter", "EXPRESSION", "Lists only keys that match, such as 'JSON.port > 1024'"),
+          flags.extension("depth", "N", "Descends at most N levels below the prefix"),
+          flags.extension(
+              "limit", "N", "Stops after N results, and prints a cursor on standard error"),
+          flags.extension("cursor", "CURSOR", "Continues a list that -limit has truncated"));
 
   private final OutputFormat format = outputFormat();
 

@@ -9,7 +9,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
 import org.consulkv.protocol.api.KvCalls;
@@ -25,8 +24,7 @@ public final class KvHeartbeat extends ClientCommand {
       flags.string("status", "STATUS", "One of passing, warning and critical").byDefault("passing");
   private final Flag note = flags.string("note", "TEXT", "Output of the check");
   private final Flag every =
-      flags.declare(
-          "every", FlagKind.DURATION, "0s", "Keeps running, and repeats the heartbeat this often");
+      flags.duration("every", "0s", "Keeps running, and repeats the heartbeat this often");
 
   public KvHeartbeat() {
     super(RequestScope.NAMESPACE, "Error! Failed sending the heartbeat");
@@ -70,7 +68,8 @@ public final class KvHeartbeat extends ClientCommand {
                 },
                 () -> Optional.of(request(client, key)),
                 interval,
-                terminal::error)) {
+                terminal::error,
+                /* chooser= */ null)) {
       heartbeats.open();
       sendFirst(client, key, terminal);
       heartbeats.run(interval);

@@ -24,7 +24,7 @@ public final class KvLs extends ClientCommand {
   private static final int PIECE_CHARS = 1 << 16;
 
   private final Flag depth =
-      flags.string("depth", "N", "Descends at most N levels below the prefix").asExtension();
+      flags.extension("depth", "N", "Descends at most N levels below the prefix");
   private final Flag passing =
       flags.toggle("passing", "Lists only keys whose checks all pass").asExtension();
   private final OutputFormat format = outputFormat();

@@ -47,9 +47,7 @@ public final class KvPut extends ClientCommand {
   private final Flag session = flags.string("session", "ID", "Session for -acquire and -release");
 
   private final Flag ttl =
-      flags
-          .string("ttl", "DURATION", "Deletes the key after this time unless it is renewed")
-          .asExtension();
+      flags.extension("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
   private final Flag fence =
       flags.toggle("fence", "With -acquire, prints the lock's fencing number").asExtension();
   private final Flag message = MessageFlag.declare(flags);

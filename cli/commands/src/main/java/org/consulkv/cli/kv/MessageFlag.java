@@ -8,8 +8,6 @@ final class MessageFlag {
   private MessageFlag() {}
 
   static Flag declare(FlagSet flags) {
-    return flags
-        .string("message", "TEXT", "Reason for the change, which the history keeps")
-        .asExtension();
+    return flags.extension("message", "TEXT", "Reason for the change, which the history keeps");
   }
 }

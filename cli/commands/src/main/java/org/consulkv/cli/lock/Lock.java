@@ -53,13 +53,9 @@ public final class Lock extends ClientCommand {
   private final Flag stopSignal =
       flags.string("stop-signal", "SIGNAL", "Stops PROGRAM with this signal, such as QUIT");
   private final Flag timeout =
-      flags.declare(
-          "timeout",
-          FlagKind.DURATION,
-          "0s",
-          "Gives up if the lock is not free in this time; 0s waits forever");
-  private final Flag limit =
-      flags.declare("try", FlagKind.DURATION, "0s", "Alias of -timeout, which it overrides");
+      flags.duration(
+          "timeout", "0s", "Gives up if the lock is not free in this time; 0s waits forever");
+  private final Flag limit = flags.duration("try", "0s", "Alias of -timeout, which it overrides");
   private final Flag verbose = flags.toggle("verbose", "Reports each step on standard output");
 
   public Lock() {

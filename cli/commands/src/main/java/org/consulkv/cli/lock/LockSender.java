@@ -30,7 +30,7 @@ final class LockSender implements LockRequests.Sender {
     }
     if (request.blocking() != null) {
       try {
-        return LockRequests.sendOnce(request, statuses);
+        return request.sendExpecting(statuses);
       } catch (ClientError e) {
         if (!e.isTransient()) {
           throw e;
@@ -38,7 +38,6 @@ final class LockSender implements LockRequests.Sender {
         request.blocking(null); // the time may be used up
       }
     }
-    return Retries.during(
-        request.transport(), RETRIES, () -> LockRequests.sendOnce(request, statuses));
+    return Retries.during(request.transport(), RETRIES, () -> request.sendExpecting(statuses));
   }
 }

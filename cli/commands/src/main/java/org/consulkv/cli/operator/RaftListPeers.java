@@ -127,8 +127,7 @@ public final class RaftListPeers extends ClientCommand {
 
   /// Autopilot's report of each server by its ID. The status is 429 while one is unhealthy.
   private static Map<String, JsonObject> health(Client client) {
-    Response response = client.get("/v1/operator/autopilot/health").send();
-    response.expect(200, 429);
+    Response response = client.get("/v1/operator/autopilot/health").sendExpecting(200, 429);
     Map<String, JsonObject> servers = new HashMap<>();
     response.object().objects("Servers").forEach(server -> servers.put(server.text("ID"), server));
     return servers;

@@ -38,19 +38,13 @@ final class ConfigurationFlags {
     validate =
         flags.string(
             "validate", "COMMAND", "Shell command that must accept new files; {} is their folder");
-    validateTimeout =
-        flags.declare("validate-timeout", FlagKind.DURATION, "30s", "Time limit of -validate");
+    validateTimeout = flags.duration("validate-timeout", "30s", "Time limit of -validate");
     reload =
         flags
             .string(
                 "reload", "SIGNAL", "Signal for PROGRAM after a change, such as HUP, or restart")
             .byDefault(RESTART);
-    bake =
-        flags.declare(
-            "bake",
-            FlagKind.DURATION,
-            "30s",
-            "Time for which earlier waves must pass with a change");
+    bake = flags.duration("bake", "30s", "Time for which earlier waves must pass with a change");
     takeTurns =
         flags.declare(
             "take-turns", FlagKind.SWITCH, "true", "Loads a change in waves; if false, at once");

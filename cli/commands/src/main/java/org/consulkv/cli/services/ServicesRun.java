@@ -51,20 +51,23 @@ public final class ServicesRun extends OneAgentCommand {
           "HTTP", http,
           "TCP", flags.string("tcp", "HOST:PORT", "Adds a TCP health check of this address"),
           "GRPC", flags.string("grpc", "HOST:PORT", "Adds a gRPC health check of this address"));
-  private final Flag interval = duration("interval", "2s", "Health check interval");
-  private final Flag timeout = duration("timeout", "2s", "Health check timeout");
+  private final Flag interval = flags.duration("interval", "2s", "Health check interval");
+  private final Flag timeout = flags.duration("timeout", "2s", "Health check timeout");
   private final Flag grace =
-      duration("grace", "1m", "Time for PROGRAM to start, in which no check counts as failed");
+      flags.duration(
+          "grace", "1m", "Time for PROGRAM to start, in which no check counts as failed");
   private final Flag ttl =
-      duration("check-ttl", "15s", "Time without heartbeats after which the instance is critical");
+      flags.duration(
+          "check-ttl", "15s", "Time without heartbeats after which the instance is critical");
   private final Flag drain =
-      duration("drain", "5s", "Time between leaving discovery and stopping PROGRAM");
+      flags.duration("drain", "5s", "Time between leaving discovery and stopping PROGRAM");
   private final Flag killAfter =
-      duration("kill-after", "30s", "Time between the stop signal and SIGKILL for PROGRAM");
+      flags.duration("kill-after", "30s", "Time between the stop signal and SIGKILL for PROGRAM");
   private final Flag stopSignal =
       flags.string("stop-signal", "SIGNAL", "Stops PROGRAM with this signal, such as QUIT");
   private final Flag deregisterAfter =
-      duration("deregister-after", "10m", "Time after which an instance that has died is removed");
+      flags.duration(
+          "deregister-after", "10m", "Time after which an instance that has died is removed");
   private final Flag weight =
       flags.declare("weight", FlagKind.UINT, "1", "Load balancing weight of the instance");
   private final Flag awaitPort =
@@ -78,10 +81,6 @@ public final class ServicesRun extends OneAgentCommand {
 
   public ServicesRun() {
     super(RequestScope.NAMESPACE, "Error registering service");
-  }
-
-  private Flag duration(String name, String byDefault, String description) {
-    return flags.declare(name, FlagKind.DURATION, byDefault, description);
   }
 
   @Override

@@ -8,6 +8,7 @@ import org.consulkv.cli.FakeAgent;
 import org.consulkv.process.NodeNames;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.junit.jupiter.api.AfterEach;
@@ -106,7 +107,7 @@ class CatalogCommandsTest {
   private static JsonObject instance(String id, String notes) {
     var check =
         new JsonObject()
-            .put("CheckID", Publication.checkId(id))
+            .put("CheckID", Registrant.carrierId(id))
             .put("ServiceID", id)
             .put("Status", "passing")
             .put("Notes", notes);

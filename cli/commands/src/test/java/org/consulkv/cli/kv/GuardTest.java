@@ -6,6 +6,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
+import org.consulkv.protocol.presence.Registrant;
 import org.consulkv.rollout.Publication;
 import org.consulkv.rollout.Revision;
 import org.junit.jupiter.api.AfterEach;
@@ -94,7 +95,7 @@ class GuardTest {
   private static String reader(Publication publication) {
     var check =
         new JsonObject()
-            .put("CheckID", Publication.checkId("web"))
+            .put("CheckID", Registrant.carrierId("web"))
             .put("ServiceID", "web")
             .put("Status", "passing")
             .put("Notes", publication.toNotes());

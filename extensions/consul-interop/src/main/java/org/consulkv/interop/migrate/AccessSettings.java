@@ -54,8 +54,9 @@ record AccessSettings(String datacenter, String policy, boolean restrictsKeyList
       }
     }
     try (Response read =
-        api.withToken("anonymous").get("/v1/operator/autopilot/configuration").send()) {
-      read.expect(200, 403);
+        api.withToken("anonymous")
+            .get("/v1/operator/autopilot/configuration")
+            .sendExpecting(200, 403)) {
       return read.status() == 403 ? DENY : "allow";
     }
   }

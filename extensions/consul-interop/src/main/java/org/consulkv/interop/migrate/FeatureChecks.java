@@ -84,7 +84,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
         return;
       }
       response.expect(200);
-      if (response.header("X-Consul-Results-Filtered-By-ACLs").equals("true")) {
+      if (response.isFiltered()) {
         throw new ClientError("ACLs have filtered the list");
       }
       response.objects().forEach(peering -> refuse(ConsulFeature.PEERING, peering.text("Name")));

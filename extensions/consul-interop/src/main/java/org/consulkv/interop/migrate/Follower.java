@@ -31,7 +31,7 @@ import org.consulkv.protocol.json.JsonObject;
 /// Threading: confined to one thread.
 final class Follower {
   /// The answer for a missing key has the index of the whole key-value store.
-  private static final String KEYS = "/v1/kv/consul-migrate/no-such-key";
+  private static final String KEYS = KvCalls.path("consul-migrate/no-such-key");
 
   /// Queries that together report the indexes of the copied tables.
   private static final List<String> PROBES =
@@ -75,7 +75,7 @@ final class Follower {
   /// Protects against mixed-up addresses, and against a second run after the switch.
   void requireUsableTarget(boolean overwrite, boolean force) {
     String leader = source.get("/v1/status/leader").sendOk().text().strip();
-    selectToken();
+    target = NewServers.withAcceptedToken(target, sourceToken);
     if (leader.equals(target.get("/v1/status/leader").sendOk().text().strip())) {
       throw new CommandError(
           "-from and -http-addr must belong to different clusters, but both have the leader "
@@ -120,15 +120,6 @@ final class Follower {
         throw new CommandError("Permission denied: provide a management token of the " + tokenHint);
       }
       return ClusterComparison.hasContent(response);
-    }
-  }
-
-  /// A copy replaces the tokens of the new cluster by those of the old one.
-  private void selectToken() {
-    try (Response response = target.get("/v1/acl/policies").send()) {
-      if (response.status() == 403 && !sourceToken.secret().isEmpty()) {
-        target = target.withToken(sourceToken);
-      }
     }
   }
 
@@ -184,7 +175,7 @@ final class Follower {
   }
 
   private void upload(Supplier<InputStream> snapshot, long bytes) {
-    selectToken();
+    target = NewServers.withAcceptedToken(target, sourceToken);
     requireSameProtection(); // an agent may have restarted with other settings
     try (Response response =
         target
@@ -214,7 +205,7 @@ final class Follower {
           .print(terminal);
     }
     overwriting = false;
-    selectToken();
+    target = NewServers.withAcceptedToken(target, sourceToken);
   }
 
   private Map<String, Long> unreported(JsonObject counts) {

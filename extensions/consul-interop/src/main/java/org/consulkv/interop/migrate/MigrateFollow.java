@@ -13,12 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 
@@ -31,10 +29,8 @@ final class MigrateFollow extends ClientCommand {
   private final Flag from =
       flags.string("from", "ADDRESS", "Agent to copy from, written like -http-addr; required");
   private final SourceFlags source = new SourceFlags(flags);
-  private final Flag interval =
-      flags.declare("interval", FlagKind.DURATION, "10s", "Polling interval for changes");
-  private final Flag timeout =
-      flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request");
+  private final Flag interval = flags.duration("interval", "10s", "Polling interval for changes");
+  private final Flag timeout = flags.duration("timeout", "5m", "Timeout for each request");
   private final Flag overwrite =
       flags.toggle(
           "overwrite", "Lets the first copy discard data that the new cluster already has");
@@ -43,13 +39,8 @@ final class MigrateFollow extends ClientCommand {
   private final Flag switchNow =
       flags.toggle("switch", "Switches at once instead of reading standard input");
 
-  private MigrateFollow() {
+  MigrateFollow() {
     super(RequestScope.AGENT, "Error migrating");
-  }
-
-  /// Returns the supertype, so that verifying the command table does not load this class.
-  static Command create() {
-    return new MigrateFollow();
   }
 
   @Override

@@ -10,12 +10,10 @@ import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
@@ -38,15 +36,10 @@ final class MigrateSwitch extends ClientCommand {
       flags.toggle("force", "Proceeds even if access control or, with -back, TTLs are lost");
   private final Flag keepKey = flags.toggle("keep-key", "Does not change the gossip key");
   private final Flag timeout =
-      flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request and each wait");
+      flags.duration("timeout", "5m", "Timeout for each request and each wait");
 
-  private MigrateSwitch() {
+  MigrateSwitch() {
     super(RequestScope.AGENT, "Error switching");
-  }
-
-  /// Returns the supertype, so that verifying the command table does not load this class.
-  static Command create() {
-    return new MigrateSwitch();
   }
 
   @Override

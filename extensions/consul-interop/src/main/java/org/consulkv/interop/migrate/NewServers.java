@@ -20,26 +20,23 @@ final class NewServers {
   private Client api;
 
   NewServers(Client api, Token oldToken) {
-    this.api = api;
     configured = api;
     this.oldToken = oldToken;
-    selectToken();
+    this.api = withAcceptedToken(api, oldToken);
   }
 
   /// A restore replaces the tokens of these servers by those in the snapshot.
-  void selectToken() {
-    try (Response response = configured.get("/v1/acl/policies").send()) {
-      api =
-          response.status() == 403 && !oldToken.secret().isEmpty()
-              ? configured.withToken(oldToken)
-              : configured;
+  static Client withAcceptedToken(Client client, Token oldToken) {
+    try (Response response = client.get("/v1/acl/policies").send()) {
+      boolean needsOld = response.status() == 403 && !oldToken.secret().isEmpty();
+      return needsOld ? client.withToken(oldToken) : client;
     }
   }
 
   /// Replaces the state of these servers.
   void restore(FileChannel snapshot, boolean force) throws IOException {
     Requests.upload(api.put("/v1/snapshot").param("force", String.valueOf(force)), snapshot);
-    selectToken();
+    api = withAcceptedToken(configured, oldToken);
   }
 
   Client api() {

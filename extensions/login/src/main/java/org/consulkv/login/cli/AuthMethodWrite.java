@@ -8,7 +8,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.json.JsonError;
 import org.consulkv.protocol.json.JsonObject;
@@ -23,8 +22,7 @@ final class AuthMethodWrite extends AclWriteCommand {
       flags.string("description", "TEXT", "Description of the auth method");
   private final Flag displayName = flags.string("display-name", "TEXT", "Display name");
   private final Flag maxTokenTtl =
-      flags.declare(
-          "max-token-ttl", FlagKind.DURATION, "", "Lifetime of the tokens that logins create");
+      flags.duration("max-token-ttl", "", "Lifetime of the tokens that logins create");
   private final Flag locality =
       flags.string(
           "token-locality",

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +72,7 @@ final class Agent implements Response.Source {
     while (true) {
       Duration wait = Durations.rest(query.maxWait(), startNanos);
       Optional<Lease> held =
-          connections.hold(probe(request), Collections.min(List.of(Connections.TURN, wait)), true);
+          connections.hold(probe(request), Durations.min(Connections.TURN, wait), true);
       if (held.isPresent()) {
         BlockingQuery rest = query.waiting(Durations.rest(query.maxWait(), startNanos));
         return block(held.get(), request, rest, limit, startNanos)

@@ -1,13 +1,12 @@
 package org.consulkv.protocol.agents;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.consulkv.protocol.agents.Connections.Lane;
 import org.consulkv.protocol.agents.Connections.Lease;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 
@@ -34,7 +33,7 @@ public final class OpenStream implements AutoCloseable {
       Lane lane,
       Request request,
       Consumer<Response> accept) {
-    Duration wait = Collections.min(List.of(Connections.TURN, attempt.share().dividedBy(2)));
+    Duration wait = Durations.min(Connections.TURN, attempt.share().dividedBy(2));
     Optional<Lease> held = agent.connections.hold(agent.probe(request), wait, false);
     Lease lease = held.orElseGet(() -> agent.connections.borrow(lane, attempt.share()));
     Response response = agent.stream(lease, request, attempt.share());

@@ -1,5 +1,6 @@
 package org.consulkv.protocol.http;
 
+import java.io.Serializable;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,17 +17,20 @@ public final class ClientError extends RuntimeException {
   private static final int OTHER_FAILURE = -1;
   private static final int MAX_CAUSES = 32;
 
-  private final String path;
-  private final String reason;
-  private final Duration retryAfter;
-  private final int status;
-  private final FailureKind kind;
-  private final NetworkFault fault;
+  private final Details details;
 
-  /// The headers `X-Consul-Error-Kind` and `X-Consul-Error-Effect`; empty if they were missing.
-  private final String declaredKind;
-
-  private final String effect;
+  /// @param declaredKind the header `X-Consul-Error-Kind`; empty if it was missing
+  /// @param effect likewise `X-Consul-Error-Effect`
+  private record Details(
+      String path,
+      int status,
+      FailureKind kind,
+      NetworkFault fault,
+      String reason,
+      Duration retryAfter,
+      String declaredKind,
+      String effect)
+      implements Serializable {}
 
   public ClientError(String message) {
     this(message, OTHER_FAILURE);
@@ -51,29 +55,12 @@ public final class ClientError extends RuntimeException {
       FailureKind kind,
       NetworkFault fault,
       String reason) {
-    this(message, path, status, kind, fault, reason, Duration.ZERO, "", "", null);
+    this(message, new Details(path, status, kind, fault, reason, Duration.ZERO, "", ""), null);
   }
 
-  private ClientError(
-      String message,
-      String path,
-      int status,
-      FailureKind kind,
-      NetworkFault fault,
-      String reason,
-      Duration retryAfter,
-      String declaredKind,
-      String effect,
-      @Nullable Throwable cause) {
+  private ClientError(String message, Details details, @Nullable Throwable cause) {
     super(message, cause, true, false);
-    this.path = path;
-    this.retryAfter = retryAfter;
-    this.reason = reason;
-    this.status = status;
-    this.kind = kind;
-    this.fault = fault;
-    this.declaredKind = declaredKind;
-    this.effect = effect;
+    this.details = details;
   }
 
   /// Returns the error for a failure of the network.
@@ -123,19 +110,20 @@ public final class ClientError extends RuntimeException {
   public static ClientError ofResponse(
       String path, int status, UnaryOperator<String> header, String body) {
     String kind = header.apply(FailureKind.HEADER);
+    var details =
+        new Details(
+            path,
+            status,
+            kind.isEmpty()
+                ? ErrorsWithoutKind.kind(status, body.strip())
+                : FailureKind.of(status, kind),
+            kind.isEmpty() ? ErrorsWithoutKind.fault(body) : NetworkFault.OTHER,
+            body,
+            RetryAfter.of(path, status, header),
+            kind,
+            header.apply("X-Consul-Error-Effect"));
     return new ClientError(
-        "Unexpected response code: " + status + " (" + body + ")",
-        path,
-        status,
-        kind.isEmpty()
-            ? ErrorsWithoutKind.kind(status, body.strip())
-            : FailureKind.of(status, kind),
-        kind.isEmpty() ? ErrorsWithoutKind.fault(body) : NetworkFault.OTHER,
-        body,
-        RetryAfter.of(path, status, header),
-        kind,
-        header.apply("X-Consul-Error-Effect"),
-        null);
+        "Unexpected response code: " + status + " (" + body + ")", details, null);
   }
 
   /// Classifies the failure of an operation in a transaction. The response has status 409 also for
@@ -150,75 +138,75 @@ public final class ClientError extends RuntimeException {
 
   /// Returns the same error response, with a message that names the call.
   public ClientError ofCall(String call) {
-    return with(call + " failed with status " + status + ": " + reason.strip(), null);
+    return with(
+        call + " failed with status " + details.status + ": " + details.reason.strip(), null);
   }
 
   private ClientError with(String message, @Nullable Throwable cause) {
-    return new ClientError(
-        message, path, status, kind, fault, reason, retryAfter, declaredKind, effect, cause);
+    return new ClientError(message, details, cause);
   }
 
   /// The body of the response or the error of the network, without the request. Only for display.
   public String reason() {
-    return reason;
+    return details.reason;
   }
 
   /// That of the request, starting with `/v1`; empty if it is unknown.
   public String path() {
-    return path;
+    return details.path;
   }
 
   /// Whether the request is malformed, or does not fit the state. Consul uses both 400 and 500.
   public boolean isInvalid() {
-    return kind == FailureKind.BAD_REQUEST || kind == FailureKind.REFUSED;
+    return details.kind == FailureKind.BAD_REQUEST || details.kind == FailureKind.REFUSED;
   }
 
   /// Whether the path, or what it names, does not exist.
   public boolean isNotFound() {
-    return kind == FailureKind.NOT_FOUND || status == 404;
+    return details.kind == FailureKind.NOT_FOUND || details.status == 404;
   }
 
   public NetworkFault fault() {
-    return fault;
+    return details.fault;
   }
 
   public FailureKind kind() {
-    return kind;
+    return details.kind;
   }
 
   /// The status of the response; 0 or less if the error has another cause.
   public int status() {
-    return status;
+    return details.status;
   }
 
   /// Whether a rate limit or an overload has refused the request. The agent itself works.
   public boolean isRefusal() {
-    return retryAfter.compareTo(Duration.ZERO) > 0;
+    return details.retryAfter.compareTo(Duration.ZERO) > 0;
   }
 
   /// The least pause before the next request; zero unless this is a [refusal][#isRefusal].
   public Duration retryAfter() {
-    return retryAfter;
+    return details.retryAfter;
   }
 
   /// Whether the connection or the agent has failed, so that another attempt may succeed. That
   /// includes a rejection with status 500, whose cause may be a node or a check that is about to
   /// appear.
   public boolean isTransient() {
-    return kind == FailureKind.UNVERIFIED_TOKEN
-        || status == NO_RESPONSE
-        || (status >= 500 && !isRefusal() && !isMistake());
+    return details.kind == FailureKind.UNVERIFIED_TOKEN
+        || details.status == NO_RESPONSE
+        || (details.status >= 500 && !isRefusal() && !isMistake());
   }
 
   /// Whether the agent has refused the request for what it asks, so that any other would too. A
   /// guess from an unknown text does not count, because a proxy may have sent it.
   public boolean isRefusedEverywhere() {
-    return isMistake() || (kind == FailureKind.REFUSED && !declaredKind.isEmpty());
+    return isMistake() || (details.kind == FailureKind.REFUSED && !details.declaredKind.isEmpty());
   }
 
   /// The API has status 500 for some mistakes of the caller.
   private boolean isMistake() {
-    return switch (kind) {
+    return switch (details.kind) {
       case BAD_REQUEST, FORBIDDEN, UNKNOWN_TOKEN, DISABLED, EXCLUDED -> true;
       default -> false;
     };
@@ -226,31 +214,33 @@ public final class ClientError extends RuntimeException {
 
   /// Whether another agent may do better: this one has failed, or lacks a feature.
   public boolean isFaultOfAgent() {
-    return status > 0
-        ? status >= 500 && !isRefusal() && !isRefusedEverywhere()
-        : status == NO_RESPONSE || fault.isTls() || kind == FailureKind.EXCLUDED;
+    return details.status > 0
+        ? details.status >= 500 && !isRefusal() && !isRefusedEverywhere()
+        : details.status == NO_RESPONSE
+            || details.fault.isTls()
+            || details.kind == FailureKind.EXCLUDED;
   }
 
   /// Whether the request was not sent, or the agent says that it changed nothing.
   public boolean hadNoEffect() {
-    return fault == NetworkFault.UNREACHABLE || effect.equals("none");
+    return details.fault == NetworkFault.UNREACHABLE || details.effect.equals("none");
   }
 
   /// Whether the limit of connections from one address has refused the request.
   public boolean isConnectionLimit() {
-    return declaredKind.isEmpty()
-        ? ErrorsWithoutKind.isConnectionLimit(status, reason)
-        : declaredKind.equals("too-many-connections");
+    return details.declaredKind.isEmpty()
+        ? ErrorsWithoutKind.isConnectionLimit(details.status, details.reason)
+        : details.declaredKind.equals("too-many-connections");
   }
 
   /// The header `X-Consul-Error-Kind`; empty if it was missing.
   public String declaredKind() {
-    return declaredKind;
+    return details.declaredKind;
   }
 
   /// The header `X-Consul-Error-Effect`, such as `none` or `unknown`; empty if it was missing.
   public String effect() {
-    return effect;
+    return details.effect;
   }
 
   /// The message, which is never null.

@@ -58,15 +58,13 @@ public final class Request {
   }
 
   /// Adds a query parameter if the condition holds.
-  public void paramIf(boolean condition, String name, String value) {
-    if (condition) {
-      param(name, value);
-    }
+  public Request paramIf(boolean condition, String name, String value) {
+    return condition ? param(name, value) : this;
   }
 
   /// Adds a query parameter unless its value is empty.
-  public void paramIfGiven(String name, String value) {
-    paramIf(!value.isEmpty(), name, value);
+  public Request paramIfGiven(String name, String value) {
+    return paramIf(!value.isEmpty(), name, value);
   }
 
   public Request header(String name, String value) {
@@ -166,8 +164,13 @@ public final class Request {
 
   /// Sends the request. Throws [ClientError] unless the status is 200.
   public Response sendOk() {
+    return sendExpecting(200);
+  }
+
+  /// Sends the request, and throws [ClientError] unless the status is one of these.
+  public Response sendExpecting(int... statuses) {
     Response response = send();
-    response.expect(200);
+    response.expect(statuses);
     return response;
   }
 

@@ -88,6 +88,11 @@ public final class Response implements AutoCloseable {
     return parseIndex(header("X-Consul-Index"));
   }
 
+  /// Whether access control has removed results.
+  public boolean isFiltered() {
+    return header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+  }
+
   /// Parses the value of `X-Consul-Index`; 0 if it is empty.
   public static long parseIndex(String header) {
     try {

@@ -24,11 +24,8 @@ import org.consulkv.protocol.json.JsonObject;
 /// compare-and-set fails and its caller reads again, and an unused session expires.
 ///
 /// Threading: thread-safe.
-public final class LockRequests {
+public record LockRequests(Transport transport, Sender sender) {
   static final KvPair ABSENT = KvPair.of(new JsonObject());
-
-  private final Transport transport;
-  private final Sender sender;
 
   /// Sends a request, perhaps repeatedly, and throws unless its status is one of these.
   public interface Sender {
@@ -45,18 +42,6 @@ public final class LockRequests {
       }
       return ABSENT;
     }
-  }
-
-  public LockRequests(Transport transport, Sender sender) {
-    this.transport = transport;
-    this.sender = sender;
-  }
-
-  /// A [Sender] for a caller that repeats whole steps.
-  public static Response sendOnce(Request request, int... statuses) {
-    Response response = request.send();
-    response.expect(statuses);
-    return response;
   }
 
   ClientClock clock() {
@@ -174,10 +159,6 @@ public final class LockRequests {
 
   Request delete(String key) {
     return KvCalls.delete(transport, key);
-  }
-
-  Transport transport() {
-    return transport;
   }
 
   Response send(Request request, int... statuses) {

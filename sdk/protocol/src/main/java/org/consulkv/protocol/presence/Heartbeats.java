@@ -54,15 +54,6 @@ public final class Heartbeats implements AutoCloseable {
   ///   registered the check instead
   /// @param request creates that of a heartbeat, without a timeout; empty while there is no check
   /// @param messages gets the first of a row of failures, and the end of the row
-  public Heartbeats(
-      ClientClock clock,
-      BooleanSupplier heartbeat,
-      Supplier<Optional<Request>> request,
-      Duration interval,
-      Consumer<String> messages) {
-    this(clock, heartbeat, request, interval, messages, null);
-  }
-
   /// @param chooser null if the presence comes first; otherwise `request` must be empty
   public Heartbeats(
       ClientClock clock,

@@ -36,8 +36,7 @@ public enum RegistrationMode {
   }
 
   Request addTo(Request request) {
-    request.paramIf(this != DEFAULT, "agentless", Boolean.toString(this == AGENTLESS));
-    return request;
+    return request.paramIf(this != DEFAULT, "agentless", Boolean.toString(this == AGENTLESS));
   }
 
   /// Registers an instance, and returns where it is.
@@ -103,8 +102,8 @@ public enum RegistrationMode {
 
   /// Looks up an ID that no instance has, which needs no permission.
   private RegistrationMode ofUnknownId(Transport client) {
-    try (Response response = addTo(RegistrationCalls.service(client, "_agentless")).send()) {
-      response.expect(200, 404);
+    try (Response response =
+        addTo(RegistrationCalls.service(client, "_agentless")).sendExpecting(200, 404)) {
       return of(response);
     }
   }

@@ -64,7 +64,8 @@ public final class ServiceRegistration {
     registrant = new Registrant(id, Registrant.micros(client.clock()), requested);
     this.messages = messages;
     heartbeats =
-        new Heartbeats(client.clock(), this::heartbeat, this::pass, ttl.dividedBy(3), messages);
+        new Heartbeats(
+            client.clock(), this::heartbeat, this::pass, ttl.dividedBy(3), messages, null);
   }
 
   /// The caller runs them as soon as the instance may pass.
@@ -107,8 +108,7 @@ public final class ServiceRegistration {
 
   private Request registration(boolean replacesChecks) {
     Request request = RegistrationCalls.register(client.withTimeout(TIMEOUT));
-    request.paramIf(replacesChecks, "replace-existing-checks", "true");
-    return request;
+    return request.paramIf(replacesChecks, "replace-existing-checks", "true");
   }
 
   /// Registers the instance as critical, whatever status a former process has left, or renews its

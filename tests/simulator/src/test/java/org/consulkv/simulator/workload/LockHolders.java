@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.lock.LockRequests;
 import org.consulkv.protocol.lock.LockSettings;
@@ -86,7 +87,7 @@ final class LockHolders {
   private static Contender contender(Caller caller, String key, int slots) {
     var agent = caller.random().pick(caller.cluster().nodes());
     var transport = new SimulatedTransport(caller, () -> agent).withTimeout(TIMEOUT);
-    var kv = new LockRequests(transport, LockRequests::sendOnce);
+    var kv = new LockRequests(transport, Request::sendExpecting);
     Duration delay = Duration.ofSeconds(caller.random().between(0, 1));
     var settings = new LockSettings("client", TTL, delay, "locks", List.of(), "", false);
     return slots == 1 ? new Mutex(kv, kv, settings, key) : new Permit(kv, kv, settings, key, slots);

@@ -68,7 +68,8 @@ final class OurClient {
               () -> pass(client.withTimeout(TIMEOUT).put(key)),
               () -> Optional.of(client.put(key)),
               interval,
-              messages);
+              messages,
+              null);
     } else {
       Duration threeIntervals = interval.plus(interval).plus(interval); // as other backends beat
       service =

@@ -124,7 +124,7 @@ final class Reader {
             Settings.PREFIX, ModelDisk.ROOT, 0, this::validate, reload, BAKE, true);
     var timing = new Restart.Timing(null, GRACE, Duration.ofSeconds(1), Duration.ofSeconds(1));
     try (var configuration =
-        Configuration.load(options, timing, registration, client, disk, output)) {
+        Configuration.load(options, timing, registration, client, client.clock(), disk, output)) {
       boolean isAnnounced = announce(registration);
       var program =
           new ModelProgram(
