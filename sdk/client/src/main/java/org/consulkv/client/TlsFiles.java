@@ -27,12 +27,17 @@ final class TlsFiles implements Supplier<TlsLayer> {
   /// A directory of authorities can have hundreds of files.
   private static final long LISTING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /// Concurrent calls share a check of the files, which costs a fifth of a call.
+  private static final long SHARED_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final AgentTls settings;
   private final Environment environment;
   private final List<Path> places;
   private final Consumer<RuntimeException> onError;
   private volatile @Nullable Loaded loaded;
   private volatile Listing listing = new Listing(List.of(), 0);
+  private volatile long checkedBy;
+  private volatile long checkedNanos = System.nanoTime() - SHARED_CHECK_NANOS;
   private String problem = "";
 
   private record Loaded(TlsLayer layer, List<Object> versions) {}
@@ -60,9 +65,13 @@ final class TlsFiles implements Supplier<TlsLayer> {
 
   @Override
   public TlsLayer get() {
-    List<Object> versions = versions();
-    if (!versions.equals(Objects.requireNonNull(loaded).versions())) {
-      reload().ifPresent(onError);
+    long thread = Thread.currentThread().threadId();
+    if (thread == checkedBy || System.nanoTime() - checkedNanos > SHARED_CHECK_NANOS) {
+      checkedBy = thread;
+      checkedNanos = System.nanoTime();
+      if (!versions().equals(Objects.requireNonNull(loaded).versions())) {
+        reload().ifPresent(onError);
+      }
     }
     return Objects.requireNonNull(loaded).layer();
   }
