@@ -305,21 +305,13 @@ public record Publication(
     if (proven != null) {
       notes.put("Proven", json(proven));
     }
-    if (!alsoRefused.isEmpty()) {
-      notes.put("AlsoRefused", alsoRefused.stream().map(Publication::json).toList());
-    }
-    if (!fault.isEmpty()) {
-      notes.put("Fault", fault);
-    }
-    if (!cluster.isEmpty()) {
-      notes.put("Cluster", cluster);
-    }
+    notes.putIfGiven("AlsoRefused", alsoRefused.stream().map(Publication::json).toList());
+    notes.putIfGiven("Fault", fault);
+    notes.putIfGiven("Cluster", cluster);
     if (isHarmed) {
       notes.put("Harmed", true);
     }
-    if (!claim.isEmpty()) {
-      notes.put("Claim", claim);
-    }
+    notes.putIfGiven("Claim", claim);
     return JsonWriter.compact(notes);
   }
 

@@ -102,17 +102,14 @@ public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
     Request request = client.get(path);
     request.paramIf(spec.type().equals("keyprefix"), "recurse", "");
     request.paramIf(isKeys() && !spec.state().isEmpty(), "details", "");
-    if (spec.type().equals("event") && !spec.name().isEmpty()) {
-      request.param("name", spec.name());
-    }
+    request.paramIf(spec.type().equals("event") && !spec.name().isEmpty(), "name", spec.name());
     if (spec.type().equals("service")) {
       for (String tag : spec.tags()) {
         request.param("tag", tag);
       }
     }
-    if (spec.passingOnly() && (spec.type().equals("service") || isKeys())) {
-      request.param("passing", "1");
-    }
+    request.paramIf(
+        spec.passingOnly() && (spec.type().equals("service") || isKeys()), "passing", "1");
     return spec.filter().isEmpty() ? request : request.param("filter", spec.filter());
   }
 

@@ -37,21 +37,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
-  private final Agents transport;
-  private final Background background;
+
   private final Reads reads;
 
   private ConsulClient(Agents transport, Background background, @Nullable StateDirectory state) {
-    this.transport = transport;
-    this.background = background;
-    this.reads =
-        new Reads(
-            transport,
-            background,
-            Consistency.DEFAULT,
-            state,
-            new AtomicBoolean(),
-            new Watches(background));
+    var watches = new Watches(background);
+    reads =
+        new Reads(transport, background, Consistency.DEFAULT, state, new AtomicBoolean(), watches);
   }
 
   /// Returns a client for an address such as `http://127.0.0.1:8500`. It does not block, and
@@ -151,6 +143,7 @@ public final class ConsulClient implements AutoCloseable {
     }
     String origin = "http://agent";
     String target = URI.create(origin + pathAndQuery).toASCIIString().substring(origin.length());
+    Agents transport = reads.transport();
     Agents agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
     return Answer.to(
             agents.request(method, target.replaceFirst("#.*", "")).body(body.getBytes(UTF_8)))
@@ -168,7 +161,7 @@ public final class ConsulClient implements AutoCloseable {
   /// callback.
   @Override
   public void close() {
-    background.close(transport::close);
+    reads.background().close(reads.transport()::close);
   }
 
   /// The settings of a client.

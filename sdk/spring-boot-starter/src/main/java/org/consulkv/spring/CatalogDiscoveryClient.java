@@ -47,7 +47,6 @@ import reactor.core.scheduler.Schedulers;
 /// Threading: thread-safe. The monitor runs one round at a time, and only it publishes events.
 final class CatalogDiscoveryClient
     implements DiscoveryClient, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
 
   private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(1);
 
@@ -153,9 +152,7 @@ final class CatalogDiscoveryClient
     resources.add(
         Mono.defer(() -> Mono.delay(pause(), Schedulers.boundedElastic()))
             .doOnNext(_ -> monitor())
-            .doOnError(error ->
-                LOG.log(
-                    System.Logger.Level.WARNING, "cannot report a change of the services", error))
+            .doOnError(error -> StarterLog.warn("cannot report a change of the services", error))
             .repeat()
             .retry()
             .subscribe());
@@ -239,8 +236,7 @@ final class CatalogDiscoveryClient
   /// Logs only the first of consecutive failures.
   private void warn(ConsulException error) {
     if (!failing.getAndSet(true) && !resources.isDisposed()) {
-      LOG.log(
-          System.Logger.Level.WARNING,
+      StarterLog.warn(
           "service discovery failed; using the last known result, if any: " + error.getMessage());
     }
   }

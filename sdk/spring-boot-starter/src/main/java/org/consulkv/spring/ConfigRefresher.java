@@ -59,7 +59,6 @@ final class ConfigRefresher
   /// The label of the saved state with which the application has started.
   static final String STARTED = "started ";
 
-  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final Duration LAST_RETRY = Duration.ofMinutes(5);
 
@@ -232,8 +231,7 @@ final class ConfigRefresher
               .toList();
       Set<String> names = apply(next);
       if (!names.isEmpty()) {
-        LOG.log(
-            System.Logger.Level.WARNING,
+        StarterLog.warn(
             "the application has started with an older configuration, and has applied the saved"
                 + " changes since. Beans that a refresh does not reach keep the older values until"
                 + " a start with an agent: changed="
@@ -269,7 +267,7 @@ final class ConfigRefresher
       accepted.forEach(keys -> save(keys, KvPrefixes.LATEST));
       if (!names.isEmpty()) {
         refusal = null;
-        LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
+        StarterLog.LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
       }
     } catch (RuntimeException e) {
       String reason = reason(e);
@@ -333,9 +331,9 @@ final class ConfigRefresher
         beans.refresh(change);
       } catch (Throwable again) {
         unsettled = change.names();
-        LOG.log(System.Logger.Level.DEBUG, "the reversal failed", again);
+        StarterLog.LOG.log(System.Logger.Level.DEBUG, "the reversal failed", again);
       }
-      LOG.log(System.Logger.Level.DEBUG, "the refresh failed", failure);
+      StarterLog.LOG.log(System.Logger.Level.DEBUG, "the refresh failed", failure);
       throw new BeanFailure(ConfigValidator.describe(failure) + " changed=" + change.names());
     }
   }
@@ -403,8 +401,7 @@ final class ConfigRefresher
   }
 
   private static void log(RuntimeException error) {
-    LOG.log(
-        System.Logger.Level.WARNING,
+    StarterLog.warn(
         "keeping the last good configuration: " + error.getMessage(),
         error instanceof Refused || error instanceof ConsulException ? null : error);
   }

@@ -37,10 +37,9 @@ final class ImportedKeys {
   ImportedKeys(ConfigImport resource, @Nullable KvSnapshot snapshot) {
     this.resource = resource;
     this.snapshot = snapshot;
-    List<KvEntry> entries = snapshot == null ? List.of() : snapshot.entries();
     for (String location : resource.layout.locations()) {
       List<MapPropertySource> documents = new ArrayList<>();
-      for (var values : resource.documents.read(location, resource.layout.format(), entries)) {
+      for (var values : resource.documents.read(location, resource.layout.format(), entries())) {
         String number = documents.isEmpty() ? "" : " (document #" + documents.size() + ")";
         documents.add(
             new MapPropertySource(

@@ -1,5 +1,7 @@
 package org.consulkv.spring;
 
+import static org.consulkv.spring.StarterLog.warn;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ import org.springframework.core.io.ResourceLoader;
 /// created, because one that lacks its keys would fail with a less helpful message.
 record MigrationCheck(Environment environment, ResourceLoader resources)
     implements BeanFactoryPostProcessor {
-  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
   private static final String PREFIX = "spring.cloud.consul";
   private static final String ADD_IMPORT =
       "Add spring.config.import=consul-kv: to application.properties or application.yml, or set"
@@ -37,7 +38,7 @@ record MigrationCheck(Environment environment, ResourceLoader resources)
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     StarterSettings settings = StarterSettings.of(environment);
-    settings.translation().warnings().forEach(MigrationCheck::warn);
+    settings.translation().warnings().forEach(StarterLog::warn);
     List<String> present = consulNames(ConfigurationPropertySources.get(environment));
     List<String> known =
         SpringCloudConsulProperties.names().stream().map(MigrationCheck::letters).toList();
@@ -177,9 +178,5 @@ record MigrationCheck(Environment environment, ResourceLoader resources)
 
   private static <T> Stream<T> stream(Iterable<T> elements) {
     return StreamSupport.stream(elements.spliterator(), false);
-  }
-
-  private static void warn(String message) {
-    LOG.log(System.Logger.Level.WARNING, message);
   }
 }

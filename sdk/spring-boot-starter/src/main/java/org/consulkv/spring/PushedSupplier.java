@@ -32,7 +32,6 @@ import reactor.core.scheduler.Schedulers;
 /// Threading: thread-safe. `lifecycle` serializes opening and closing, which block, so that only
 /// one watch emits at a time. This object's lock guards the use, and may be taken inside it.
 final class PushedSupplier implements ServiceInstanceListSupplier {
-  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
 
   /// Reactor's value for a cache that never expires.
   private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
@@ -100,7 +99,9 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
         .next()
         .subscribe(
             null,
-            error -> LOG.log(System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
+            error ->
+                StarterLog.LOG.log(
+                    System.Logger.Level.DEBUG, "cannot watch service=" + service, error));
   }
 
   /// An idle watch is not stale, because the next call gets a new list.
@@ -153,10 +154,7 @@ final class PushedSupplier implements ServiceInstanceListSupplier {
             .subscribe(
                 _ -> closeIfIdle(started),
                 error ->
-                    LOG.log(
-                        System.Logger.Level.WARNING,
-                        "cannot close the idle watch of service=" + service,
-                        error)));
+                    StarterLog.warn("cannot close the idle watch of service=" + service, error)));
   }
 
   private void closeIfIdle(Watch started) {

@@ -27,7 +27,6 @@ import org.springframework.core.env.Environment;
 /// readiness, so both fields are volatile.
 final class Registrar
     implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
-  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
 
   private final Services services;
   private final ConsulKvProperties.Instance settings;
@@ -137,7 +136,7 @@ final class Registrar
               "management.endpoint.health.group.readiness",
               Bindable.mapOf(String.class, Object.class))
           .isBound()) {
-        LOG.log(System.Logger.Level.WARNING, problem);
+        StarterLog.warn(problem);
       }
     }
     return group.orElse(() -> true);
@@ -148,8 +147,7 @@ final class Registrar
     try {
       return group.getAsBoolean();
     } catch (RuntimeException e) {
-      LOG.log(
-          System.Logger.Level.WARNING, "a health indicator failed; the instance is critical", e);
+      StarterLog.warn("a health indicator failed; the instance is critical", e);
       return false;
     }
   }
@@ -165,8 +163,7 @@ final class Registrar
   private void warnIfRenamed(String name) {
     String original = local.applicationName();
     if (settings.name() == null && !name.equals(original)) {
-      LOG.log(
-          System.Logger.Level.WARNING,
+      StarterLog.warn(
           "registering the application "
               + original
               + " as "
@@ -177,8 +174,7 @@ final class Registrar
   }
 
   private static void skip(String reason) {
-    LOG.log(
-        System.Logger.Level.WARNING,
+    StarterLog.warn(
         "consul-kv does not register the application, because "
             + reason
             + ", or consul-kv.registration.enabled=false");

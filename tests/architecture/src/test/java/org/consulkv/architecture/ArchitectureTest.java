@@ -278,15 +278,28 @@ class ArchitectureTest {
     Pattern parameter =
         Pattern.compile(
             "\"(index|hash|wait)\"(?!,\\s+\"[A-Z]+\")|[\"?&](index|hash|wait)=(?![A-Z])");
+    assertThat(clientsThatSpell(parameter)).containsExactly("BlockingQuery.java");
+  }
+
+  /// `Transport` has the probe for extensions. `StateDirectory` builds no request, but recognizes
+  /// these paths for the names of its files.
+  @Test
+  void onlyKvCallsSpellsThePathsOfKeys() throws IOException {
+    assertThat(clientsThatSpell(Pattern.compile("\"/v1/kv")))
+        .containsExactlyInAnyOrder("KvCalls.java", "Transport.java", "StateDirectory.java");
+  }
+
+  /// The names of the clients' main files that contain this outside comments.
+  private static List<String> clientsThatSpell(Pattern text) throws IOException {
     List<String> users = new ArrayList<>();
     for (Path file : Repository.sources()) {
       if (isOfClient(file)
           && file.toString().contains("/src/main/")
-          && parameter.matcher(Files.readString(file).replaceAll("(?m)^ *//.*", "")).find()) {
+          && text.matcher(Files.readString(file).replaceAll("(?m)^ *//.*", "")).find()) {
         users.add(file.getFileName().toString());
       }
     }
-    assertThat(users).containsExactly("BlockingQuery.java");
+    return users;
   }
 
   /// A decision about a retry needs the budget, `Retry-After` or jitter. The exceptions choose an

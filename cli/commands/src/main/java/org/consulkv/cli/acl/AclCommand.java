@@ -7,28 +7,21 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.json.JsonWriter;
 
 /// A command that prints a token, policy, role, auth method or binding rule, as text or as JSON.
 public abstract class AclCommand extends ClientCommand {
   static final String JSON_INDENT = "    ";
 
   public final AclKind kind;
-  private final OutputFormat format = outputFormat();
+  final OutputFormat format = outputFormat();
 
   AclCommand(AclKind kind, RequestScope scope, String failure) {
     super(scope, failure);
     this.kind = kind;
   }
 
-  final boolean isJson() {
-    return format.isJson();
-  }
-
   final int show(JsonObject entry, boolean meta, Terminal terminal) {
-    if (isJson()) {
-      terminal.printData(JsonWriter.indented(entry, JSON_INDENT));
-    } else {
+    if (!format.printed(entry, terminal)) {
       terminal.printText(AclText.one(kind, entry, meta));
     }
     return ExitCode.OK;

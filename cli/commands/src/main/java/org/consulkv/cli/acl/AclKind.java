@@ -11,12 +11,11 @@ import org.consulkv.protocol.json.JsonObject;
 
 /// A kind of entry of the ACL system, with its API paths and its name in messages.
 public enum AclKind {
-  TOKEN("token", "Token", "/v1/acl/token", "/v1/acl/tokens", "AccessorID"),
-  POLICY("policy", "Policy", "/v1/acl/policy", "/v1/acl/policies", "ID"),
-  ROLE("role", "Role", "/v1/acl/role", "/v1/acl/roles", "ID"),
-  AUTH_METHOD("auth method", "Auth method", "/v1/acl/auth-method", "/v1/acl/auth-methods", "Name"),
-  BINDING_RULE(
-      "binding rule", "Binding rule", "/v1/acl/binding-rule", "/v1/acl/binding-rules", "ID");
+  TOKEN("token", "/v1/acl/tokens", "AccessorID"),
+  POLICY("policy", "/v1/acl/policies", "ID"),
+  ROLE("role", "/v1/acl/roles", "ID"),
+  AUTH_METHOD("auth method", "/v1/acl/auth-methods", "Name"),
+  BINDING_RULE("binding rule", "/v1/acl/binding-rules", "ID");
 
   private static final int ID_LENGTH = 36;
   private static final String ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002";
@@ -26,15 +25,13 @@ public enum AclKind {
       Map.of("global-management", MANAGEMENT_ID, "builtin/global-read-only", READ_ONLY_ID);
 
   private final String label;
-  private final String title;
-  private final String path;
+
   private final String listPath;
   private final String idField;
 
-  AclKind(String label, String title, String path, String listPath, String idField) {
+  AclKind(String label, String listPath, String idField) {
     this.label = label;
-    this.title = title;
-    this.path = path;
+
     this.listPath = listPath;
     this.idField = idField;
   }
@@ -45,16 +42,16 @@ public enum AclKind {
 
   /// The name at the start of a sentence.
   String title() {
-    return title;
+    return Character.toUpperCase(label.charAt(0)) + label.substring(1);
   }
 
   /// The path for creating entries.
   String path() {
-    return path;
+    return "/v1/acl/" + label.replace(' ', '-');
   }
 
   String path(String id) {
-    return path + "/" + PercentEncoding.key(id);
+    return path() + "/" + PercentEncoding.key(id);
   }
 
   String id(JsonObject entry) {
@@ -173,7 +170,7 @@ public enum AclKind {
 
   /// Reads a role by its name.
   JsonObject readNamed(Client client, String name) {
-    return read(client, path + "/name/" + PercentEncoding.key(name), "name", name);
+    return read(client, path() + "/name/" + PercentEncoding.key(name), "name", name);
   }
 
   private JsonObject read(Client client, String entryPath, String by, String id) {
@@ -181,7 +178,7 @@ public enum AclKind {
     if (response.status() == 404 && this != TOKEN && this != POLICY) {
       response.close();
 
-      throw new CommandError(title + " not found with " + by + " \"" + id + '"');
+      throw new CommandError(title() + " not found with " + by + " \"" + id + '"');
     }
     if (response.status() != 200) {
       throw new CommandError(

@@ -40,7 +40,7 @@ public final class AclList extends AclCommand {
     request.paramIf(method.isSet(), "authmethod", method.text());
     Object answer = request.sendOk().json();
     List<JsonObject> entries = JsonObject.objectsOf(answer);
-    if (isJson()) {
+    if (format.isJson()) {
       terminal.printData(JsonWriter.indented(answer, JSON_INDENT));
     } else if (!entries.isEmpty()) {
       terminal.printText(AclText.list(kind, entries, withMeta));

@@ -12,7 +12,6 @@ import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul acl templated-policy list`, `read` and `preview`.
 final class TemplatedPolicyCommand extends AclCommand {
@@ -71,12 +70,10 @@ final class TemplatedPolicyCommand extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean json = isJson();
+
     if (verb.equals("list")) {
       JsonObject all = client.get("/v1/acl/templated-policies").sendOk().object();
-      if (json) {
-        terminal.printData(JsonWriter.indented(all, JSON_INDENT));
-      } else {
+      if (!format.printed(all, terminal)) {
         terminal.printLines(all.names().toArray(String[]::new));
       }
       return ExitCode.OK;
@@ -100,9 +97,7 @@ final class TemplatedPolicyCommand extends AclCommand {
     }
     String encoded = PercentEncoding.key(name.text());
     JsonObject template = client.get("/v1/acl/templated-policy/name/" + encoded).sendOk().object();
-    if (json) {
-      terminal.printData(JsonWriter.indented(template, JSON_INDENT));
-    } else {
+    if (!format.printed(template, terminal)) {
       terminal.printText(text(template));
     }
     return ExitCode.OK;

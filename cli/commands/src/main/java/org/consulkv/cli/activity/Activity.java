@@ -13,7 +13,6 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
@@ -46,8 +45,7 @@ public final class Activity extends ClientCommand {
   private final Flag key =
       flags.string("key", "PREFIX", "Lists only keys with this prefix, and checks that they need");
   private final Flag limit =
-      flags.declare(
-          "limit", FlagKind.INT, "1000", "Lists the latest N rows, and as many changes of keys");
+      flags.integer("limit", "1000", "Lists the latest N rows, and as many changes of keys");
   private final Flag node =
       flags.string("node", "NAME", "Lists only this node, with its instances and checks");
   private final Flag service =

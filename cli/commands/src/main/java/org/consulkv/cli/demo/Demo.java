@@ -14,7 +14,6 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.demo.ControlPort;
 import org.consulkv.demo.DemoCluster;
@@ -97,8 +96,7 @@ public final class Demo extends Command {
   }
 
   static Flag declareOffset(FlagSet flags) {
-    return flags.declare(
-        "port-offset", FlagKind.UINT, "0", "Number that is added to all ports of the demo");
+    return flags.unsigned("port-offset", "0", "Number that is added to all ports of the demo");
   }
 
   /// Returns a client that ignores the user's `CONSUL_HTTP_ADDR` and token, which are meant for

@@ -8,7 +8,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.demo.DemoInstance;
 import org.consulkv.process.ExitCode;
 
@@ -18,7 +17,7 @@ import org.consulkv.process.ExitCode;
 /// Threading: confined to one thread.
 public final class DemoServe extends ClientCommand {
   private final Flag id = flags.string("id", "ID", "ID of the instance").byDefault("web-4");
-  private final Flag port = flags.declare("port", FlagKind.UINT, "8544", "Port to listen on");
+  private final Flag port = flags.unsigned("port", "8544", "Port to listen on");
 
   public DemoServe() {
     super(RequestScope.NAMESPACE, "Error deregistering service");

@@ -78,6 +78,16 @@ public final class FlagSet {
     return declare(name, FlagKind.DURATION, defaultValue, description);
   }
 
+  @CheckReturnValue
+  public Flag integer(String name, String defaultValue, String description) {
+    return declare(name, FlagKind.INT, defaultValue, description);
+  }
+
+  @CheckReturnValue
+  public Flag unsigned(String name, String defaultValue, String description) {
+    return declare(name, FlagKind.UINT, defaultValue, description);
+  }
+
   private Flag add(String name, FlagKind kind, String valueName, String description) {
     Flag flag = new Flag(name, kind, valueName, description, section);
     flags.add(flag);

@@ -119,9 +119,7 @@ public final class Health extends ClientCommand {
       return ExitCode.FAILED;
     }
     CheckListing report = report(result, service);
-    if (format.isJson()) {
-      terminal.printData(JsonWriter.indented(report.shown(), "    "));
-    } else {
+    if (!format.printed(report.shown(), terminal)) {
       Color.printReport(report.text(), terminal);
     }
     notices(result, report, client, service).forEach(terminal::error);

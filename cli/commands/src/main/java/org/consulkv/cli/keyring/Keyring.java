@@ -11,7 +11,6 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
@@ -35,11 +34,8 @@ public final class Keyring extends ClientCommand {
   private final Flag localOnly =
       flags.toggle("local-only", "Restricts a list to the agent's own datacenter");
   private final Flag relayFactor =
-      flags.declare(
-          "relay-factor",
-          FlagKind.INT,
-          "0",
-          "Relays each response through N other members, from 0 to 5");
+      flags.integer(
+          "relay-factor", "0", "Relays each response through N other members, from 0 to 5");
   private final Flag remove =
       flags.string(
           "remove", "KEY", "Deletes a key from all members; it must not be the primary key");
@@ -105,11 +101,10 @@ public final class Keyring extends ClientCommand {
     if (!use.text().isEmpty()) {
       terminal.print("==> Changing primary gossip encryption key...");
       send(client.put("/v1/operator/keyring"), use.text());
-      terminal.hint(OUTDATED_JOIN_FILES);
-      return ExitCode.OK;
+    } else {
+      terminal.print("==> Removing gossip encryption key...");
+      send(client.delete("/v1/operator/keyring"), remove.text());
     }
-    terminal.print("==> Removing gossip encryption key...");
-    send(client.delete("/v1/operator/keyring"), remove.text());
     terminal.hint(OUTDATED_JOIN_FILES);
     return ExitCode.OK;
   }

@@ -10,7 +10,6 @@ import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.ClientError;
-import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
@@ -50,12 +49,12 @@ final class DeletionReport {
   }
 
   /// Without -stale, which might miss recent keys.
-  private Request get(String endpoint) {
-    return client.request("GET", "/v1/" + endpoint + "/" + PercentEncoding.key(prefix));
+  private Request names() {
+    return client.request("GET", KvCalls.path(prefix)).param("keys", "");
   }
 
   private void count() {
-    try (Response response = KvCalls.read(get("kv").param("keys", ""))) {
+    try (Response response = KvCalls.read(names())) {
       KvPair.elements(response).forEachRemaining(name -> add(JsonObject.textOf(name)));
       counted = !response.isFiltered();
     } catch (ClientError _) {
@@ -77,7 +76,11 @@ final class DeletionReport {
 
   private void findPoint() {
     try {
-      Request preview = get("kv-rollback").param("recurse", "").param("at", "now");
+      Request preview =
+          client
+              .request("GET", KvCalls.rollbackPath(prefix))
+              .param("recurse", "")
+              .param("at", "now");
       point = Long.toString(preview.sendOk().requiredObject().number("At"));
     } catch (ClientError _) {
       // The history is disabled, or the agent is Consul.
@@ -127,8 +130,7 @@ final class DeletionReport {
     if (point.isEmpty()) {
       return false;
     }
-    try (Response past =
-        get("kv").param("keys", "").param("limit", "1").param("at", point).send()) {
+    try (Response past = names().param("limit", "1").param("at", point).send()) {
       return past.status() != 410;
     } catch (ClientError _) {
       return true; // The rollback reports it if that is wrong.

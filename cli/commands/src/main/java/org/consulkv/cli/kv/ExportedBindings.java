@@ -47,9 +47,7 @@ final class ExportedBindings implements AutoCloseable {
               + " its own. Use -no-checks to export keys without their checks");
     }
     JsonObject binding = new JsonObject();
-    if (!named.isEmpty()) {
-      binding.put("Checks", named.stream().map(ExportedBindings::reference).toList());
-    }
+    binding.putIfGiven("Checks", named.stream().map(ExportedBindings::reference).toList());
     for (JsonObject check : own) {
       binding.put("Check", check.object("Definition"));
       if (check.text("ProbeFrom").isEmpty()) {
@@ -58,8 +56,7 @@ final class ExportedBindings implements AutoCloseable {
         binding.put("ProbeFrom", check.text("ProbeFrom"));
       }
     }
-    String deleteAfter = health.text("DeleteAfter");
-    return deleteAfter.isEmpty() ? binding : binding.put("DeleteAfter", deleteAfter);
+    return binding.putIfGiven("DeleteAfter", health.text("DeleteAfter"));
   }
 
   private JsonObject withDefinition(String key) {

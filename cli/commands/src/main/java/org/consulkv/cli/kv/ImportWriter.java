@@ -51,15 +51,10 @@ final class ImportWriter {
       String ttl,
       @Nullable JsonObject binding) {
     JsonObject operation() {
-      JsonObject operation =
-          KvCalls.operation("set", key, value.bytes().toArray()).put("Flags", flags);
-      if (!ttl.isEmpty()) {
-        operation.put("TTL", ttl);
-      }
-      if (binding != null) {
-        operation.put("Binding", binding);
-      }
-      return operation;
+      return KvCalls.operation("set", key, value.bytes().toArray())
+          .put("Flags", flags)
+          .putIfGiven("TTL", ttl)
+          .putIfGiven("Binding", binding);
     }
   }
 

@@ -9,7 +9,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.SafetySnapshotNote;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.guard.Guard;
 import org.consulkv.process.ExitCode;
@@ -25,7 +24,7 @@ public final class KvDelete extends ClientCommand {
   private final Flag cas =
       flags.toggle("cas", "Deletes only if the key still has the index in -modify-index");
   private final Flag modifyIndex =
-      flags.declare("modify-index", FlagKind.UINT, "0", "Index for -cas; must be greater than 0");
+      flags.unsigned("modify-index", "0", "Index for -cas; must be greater than 0");
   private final Flag recurse =
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
@@ -174,9 +173,7 @@ public final class KvDelete extends ClientCommand {
   }
 
   private int delete(Request request, String key, Terminal terminal) {
-    if (cas.isOn()) {
-      request.param("cas", Long.toUnsignedString(modifyIndex.number()));
-    }
+    request.paramIf(cas.isOn(), "cas", Long.toUnsignedString(modifyIndex.number()));
     return KvCalls.write(request) ? reportSuccess(key, terminal) : reportConflict(key, terminal);
   }
 

@@ -171,9 +171,7 @@ public final class KvExport extends ClientCommand {
             .put("key", pair.key())
             .put("flags", pair.flags())
             .put("value", pair.base64());
-    if (!pair.ttl().isEmpty()) {
-      entry.put("ttl", pair.ttl());
-    }
+    entry.putIfGiven("ttl", pair.ttl());
     JsonObject health = pair.health();
     return health == null || noChecks.isOn()
         ? entry

@@ -12,7 +12,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.guard.Guard;
 import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
@@ -38,10 +37,9 @@ public final class KvPut extends ClientCommand {
   private final Flag cas =
       flags.toggle("cas", "Writes only if the key still has the index in -modify-index");
   private final Flag keyFlags =
-      flags.declare("flags", FlagKind.UINT, "0", "Stores a number with the key, for your own use");
+      flags.unsigned("flags", "0", "Stores a number with the key, for your own use");
   private final Flag modifyIndex =
-      flags.declare(
-          "modify-index", FlagKind.UINT, "0", "Index for -cas; with 0, only a new key is written");
+      flags.unsigned("modify-index", "0", "Index for -cas; with 0, only a new key is written");
   private final Flag release =
       flags.toggle("release", "Unlocks the key, and writes only if -session holds the lock");
   private final Flag session = flags.string("session", "ID", "Session for -acquire and -release");

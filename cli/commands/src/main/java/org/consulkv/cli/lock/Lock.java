@@ -36,14 +36,12 @@ public final class Lock extends ClientCommand {
   private final Flag childExitCode =
       flags.declare("child-exit-code", FlagKind.SWITCH, "true", "Exits with 2 if PROGRAM fails");
   private final Flag monitorRetry =
-      flags.declare(
+      flags.integer(
           "monitor-retry",
-          FlagKind.INT,
           Integer.toString(RETRIES),
           "Tolerates N failed requests in a row while holding the lock");
   private final Flag holders =
-      flags.declare(
-          "n", FlagKind.INT, "1", "Semaphore with N holders; all clients must use the same N");
+      flags.integer("n", "1", "Semaphore with N holders; all clients must use the same N");
   private final Flag name =
       flags.string("name", "NAME", "Name of the session; made from PROGRAM and PREFIX if omitted");
   private final Flag passStdin = flags.toggle("pass-stdin", "Connects standard input to PROGRAM");

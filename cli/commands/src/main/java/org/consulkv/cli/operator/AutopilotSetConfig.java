@@ -34,17 +34,10 @@ public final class AutopilotSetConfig extends ClientCommand {
           "",
           "A server is unhealthy after this long without leader contact");
   private final Flag maxTrailingLogs =
-      flags.declare(
-          "max-trailing-logs",
-          FlagKind.UINT,
-          "",
-          "A server is unhealthy if it lags by more than N log entries");
+      flags.unsigned(
+          "max-trailing-logs", "", "A server is unhealthy if it lags by more than N log entries");
   private final Flag minQuorum =
-      flags.declare(
-          "min-quorum",
-          FlagKind.UINT,
-          "",
-          "The cleanup of failed servers leaves at least N servers");
+      flags.unsigned("min-quorum", "", "The cleanup of failed servers leaves at least N servers");
   private final Flag redundancyZoneTag =
       flags.string("redundancy-zone-tag", "KEY", "No effect: the value is only stored");
   private final Flag serverStabilizationTime =

@@ -11,7 +11,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul operator autopilot state`.
 public final class AutopilotState extends ClientCommand {
@@ -35,11 +34,9 @@ public final class AutopilotState extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean json = format.isJson();
+
     JsonObject state = client.get("/v1/operator/autopilot/state").sendOk().object();
-    if (json) {
-      terminal.printData(JsonWriter.indented(state, "    "));
-    } else {
+    if (!format.printed(state, terminal)) {
       terminal.printLines(pretty(state));
     }
     return ExitCode.OK;

@@ -7,7 +7,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.json.JsonObject;
@@ -15,11 +14,7 @@ import org.consulkv.protocol.json.JsonObject;
 /// `consul operator limit set`.
 public final class LimitSet extends ClientCommand {
   private final Flag rate =
-      flags.declare(
-          "rate",
-          FlagKind.UINT,
-          "",
-          "Allows this many requests per second on each server; required");
+      flags.unsigned("rate", "", "Allows this many requests per second on each server; required");
 
   public LimitSet() {
     super(RequestScope.DATACENTER, "Error setting the limit");

@@ -12,7 +12,6 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.http.Request;
@@ -28,7 +27,7 @@ public final class Top extends ClientCommand {
           .string("sort", "COLUMN", "Sorts callers by busy, reads, writes, refused or waiting")
           .byDefault("busy");
   private final Flag rows =
-      flags.declare("rows", FlagKind.UINT, "10", "Prints at most this many rows of each table");
+      flags.unsigned("rows", "10", "Prints at most this many rows of each table");
   private final OutputFormat format = outputFormat();
 
   public Top() {

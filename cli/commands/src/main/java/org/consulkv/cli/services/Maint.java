@@ -99,9 +99,7 @@ public final class Maint extends ClientCommand {
         ofNode || node.isSet() ? RegistrationMode.DEFAULT : ServiceFlags.placement(agentless);
     String what = ofNode ? "node" : "service";
     Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
-    if (enable.isOn()) {
-      request.param("reason", reason.text());
-    }
+    request.paramIf(enable.isOn(), "reason", reason.text());
     try {
       placement.change(request);
     } catch (ClientError e) {

@@ -3,7 +3,6 @@ package org.consulkv.cli.services;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.NodeMeta;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.net.HostPort;
 import org.consulkv.process.CommandError;
@@ -38,7 +37,7 @@ final class ServiceFlags {
             "kind", "KIND", "Role in a service mesh, such as mesh-gateway; omit it otherwise");
     meta = flags.list("meta", "KEY=VALUE", "Attaches metadata to the instance");
     name = flags.string("name", "NAME", "Name under which clients discover the service");
-    port = flags.declare("port", FlagKind.INT, "0", "Port on which the instance listens");
+    port = flags.integer("port", "0", "Port on which the instance listens");
     socket = flags.string("socket", "PATH", "Unix socket on which the instance listens");
     tag = flags.list("tag", "TAG", "Attaches a tag to the instance");
     taggedAddress =
@@ -74,15 +73,13 @@ final class ServiceFlags {
   /// The body of a registration.
   JsonObject definition() {
     JsonObject service = new JsonObject();
-    text(service, "Kind", kind);
-    text(service, "ID", id);
+    service.putIfGiven("Kind", kind.text());
+    service.putIfGiven("ID", id.text());
     service.put("Name", name.text());
-    if (!tag.all().isEmpty()) {
-      service.put("Tags", tag.all());
-    }
+    service.putIfGiven("Tags", tag.all());
     service.put("Port", portNumber());
-    text(service, "Address", address);
-    text(service, "SocketPath", socket);
+    service.putIfGiven("Address", address.text());
+    service.putIfGiven("SocketPath", socket.text());
     JsonObject pairs = new JsonObject();
     for (String pair : meta.all()) {
       int equals = NodeMeta.separator(pair, meta);
@@ -117,11 +114,5 @@ final class ServiceFlags {
   /// The agent checks the range.
   private JsonNumber portNumber() {
     return new JsonNumber(Long.toString(port.number()));
-  }
-
-  private static void text(JsonObject service, String field, Flag flag) {
-    if (!flag.text().isEmpty()) {
-      service.put(field, flag.text());
-    }
   }
 }

@@ -69,7 +69,7 @@ public final class ServicesRun extends OneAgentCommand {
       flags.duration(
           "deregister-after", "10m", "Time after which an instance that has died is removed");
   private final Flag weight =
-      flags.declare("weight", FlagKind.UINT, "1", "Load balancing weight of the instance");
+      flags.unsigned("weight", "1", "Load balancing weight of the instance");
   private final Flag awaitPort =
       flags.declare(
           "await-port",

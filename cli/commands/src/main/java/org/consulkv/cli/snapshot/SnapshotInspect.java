@@ -13,7 +13,6 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.json.JsonObject;
@@ -23,8 +22,7 @@ public final class SnapshotInspect extends Command {
   private final StateReader reader;
   private final OutputFormat format = outputFormat();
   private final Flag kvDepth =
-      flags.declare(
-          "kvdepth", FlagKind.INT, "2", "With -kvdetails, groups keys by their first N levels");
+      flags.integer("kvdepth", "2", "With -kvdetails, groups keys by their first N levels");
   private final Flag kvDetails =
       flags.toggle("kvdetails", "Adds the number and size of keys by prefix");
   private final Flag kvFilter =

@@ -11,7 +11,6 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.process.ExitCode;
@@ -27,8 +26,7 @@ public final class TlsCaCreate extends Command {
       flags.string("cluster-id", "ID", "Adds the URI spiffe://ID.DOMAIN to the certificate");
   private final Flag commonName =
       flags.string("common-name", "NAME", "Subject of the certificate; generated if omitted");
-  private final Flag days =
-      flags.declare("days", FlagKind.INT, "1825", "Lifetime of the certificate in days");
+  private final Flag days = flags.integer("days", "1825", "Lifetime of the certificate in days");
   private final Flag domain =
       flags.string("domain", "DOMAIN", "DNS domain of the cluster").byDefault("consul");
   private final Flag nameConstraint =

@@ -13,7 +13,6 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.process.CommandError;
@@ -38,8 +37,7 @@ public final class TlsCertCreate extends Command {
   private final Flag cli =
       flags.toggle("cli", "For an HTTPS API client; not valid as a server certificate");
   private final Flag client = flags.toggle("client", "For a client agent");
-  private final Flag days =
-      flags.declare("days", FlagKind.INT, "365", "Lifetime of the certificate in days");
+  private final Flag days = flags.integer("days", "365", "Lifetime of the certificate in days");
   private final Flag datacenter =
       flags.string("dc", "NAME", "Datacenter in the certificate's name").byDefault("dc1");
   private final Flag domain =

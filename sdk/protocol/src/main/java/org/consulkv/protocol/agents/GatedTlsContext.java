@@ -19,67 +19,60 @@ final class GatedTlsContext extends SSLContext {
   /// @param serverName the host that the trust manager gets, in place of that of the request
   /// @param admits called once for each connection
   GatedTlsContext(SSLContext base, String serverName, BooleanSupplier admits) {
-    super(new Gate(base, serverName, admits), base.getProvider(), base.getProtocol());
+    super(gate(base, serverName, admits), base.getProvider(), base.getProtocol());
   }
 
-  private static final class Gate extends SSLContextSpi {
-    private final SSLContext base;
-    private final String serverName;
-    private final BooleanSupplier admits;
+  private static SSLContextSpi gate(SSLContext base, String serverName, BooleanSupplier admits) {
+    return new SSLContextSpi() {
 
-    Gate(SSLContext base, String serverName, BooleanSupplier admits) {
-      this.base = base;
-      this.serverName = serverName;
-      this.admits = admits;
-    }
-
-    @Override
-    protected SSLEngine engineCreateSSLEngine(String host, int port) {
-      if (!admits.getAsBoolean()) {
-        throw new IllegalStateException("the shared connection was closed");
+      @Override
+      protected SSLEngine engineCreateSSLEngine(String host, int port) {
+        if (!admits.getAsBoolean()) {
+          throw new IllegalStateException("the shared connection was closed");
+        }
+        return base.createSSLEngine(serverName, port);
       }
-      return base.createSSLEngine(serverName, port);
-    }
 
-    @Override
-    protected SSLEngine engineCreateSSLEngine() {
-      return base.createSSLEngine();
-    }
+      @Override
+      protected SSLEngine engineCreateSSLEngine() {
+        return base.createSSLEngine();
+      }
 
-    @Override
-    protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
-        throws KeyManagementException {
-      base.init(keys, trust, random);
-    }
+      @Override
+      protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
+          throws KeyManagementException {
+        base.init(keys, trust, random);
+      }
 
-    @Override
-    protected SSLSocketFactory engineGetSocketFactory() {
-      return base.getSocketFactory();
-    }
+      @Override
+      protected SSLSocketFactory engineGetSocketFactory() {
+        return base.getSocketFactory();
+      }
 
-    @Override
-    protected SSLServerSocketFactory engineGetServerSocketFactory() {
-      return base.getServerSocketFactory();
-    }
+      @Override
+      protected SSLServerSocketFactory engineGetServerSocketFactory() {
+        return base.getServerSocketFactory();
+      }
 
-    @Override
-    protected SSLSessionContext engineGetServerSessionContext() {
-      return base.getServerSessionContext();
-    }
+      @Override
+      protected SSLSessionContext engineGetServerSessionContext() {
+        return base.getServerSessionContext();
+      }
 
-    @Override
-    protected SSLSessionContext engineGetClientSessionContext() {
-      return base.getClientSessionContext();
-    }
+      @Override
+      protected SSLSessionContext engineGetClientSessionContext() {
+        return base.getClientSessionContext();
+      }
 
-    @Override
-    protected SSLParameters engineGetDefaultSSLParameters() {
-      return base.getDefaultSSLParameters();
-    }
+      @Override
+      protected SSLParameters engineGetDefaultSSLParameters() {
+        return base.getDefaultSSLParameters();
+      }
 
-    @Override
-    protected SSLParameters engineGetSupportedSSLParameters() {
-      return base.getSupportedSSLParameters();
-    }
+      @Override
+      protected SSLParameters engineGetSupportedSSLParameters() {
+        return base.getSupportedSSLParameters();
+      }
+    };
   }
 }

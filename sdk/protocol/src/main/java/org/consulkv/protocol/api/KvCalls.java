@@ -74,8 +74,12 @@ public final class KvCalls {
 
   /// @param isPreview whether it only reads what would change
   public static Request rollback(Transport agent, String key, String point, boolean isPreview) {
-    String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
+    String path = rollbackPath(key);
     return (isPreview ? agent.get(path) : agent.put(path)).param("at", point);
+  }
+
+  public static String rollbackPath(String key) {
+    return "/v1/kv-rollback/" + PercentEncoding.key(key);
   }
 
   public static Request sync(Transport agent, String key) {

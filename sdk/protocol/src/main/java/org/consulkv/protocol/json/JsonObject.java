@@ -35,6 +35,11 @@ public final class JsonObject {
     return put(name, new JsonNumber(Long.toUnsignedString(number)));
   }
 
+  /// Leaves the field out if the value is null, an empty string or an empty list.
+  public JsonObject putIfGiven(String name, @Nullable Object value) {
+    return value == null || value.equals("") || value.equals(List.of()) ? this : put(name, value);
+  }
+
   public void remove(String name) {
     fields.remove(name);
   }

@@ -66,9 +66,7 @@ public final class LockSession {
             .put("TTL", format(settings.ttl()))
             .put("LockDelay", format(settings.lockDelay()))
             .put("Behavior", behavior);
-    if (!settings.node().isEmpty()) {
-      body.put("Node", settings.node());
-    }
+    body.putIfGiven("Node", settings.node());
     if (settings.nodeChecks() != null) {
       body.put("NodeChecks", settings.nodeChecks());
     }
