@@ -15,15 +15,9 @@ import org.consulkv.cli.kv.KeyCompletion;
 /// is in `COMP_LINE`, the cursor in `COMP_POINT`, and the output has one candidate on each line.
 /// Keys come from the agent. Other arguments and values have no candidates, so the shell offers
 /// files.
-final class Completer {
+record Completer(CommandTable commands) {
   private static final String LINE = "COMP_LINE";
   private static final String WORD = "(?:[^\\s\"']++|\"[^\"]*+\"?|'[^']*+'?)++";
-
-  private final CommandTable commands;
-
-  Completer(CommandTable commands) {
-    this.commands = commands;
-  }
 
   static boolean isRequested(Terminal terminal) {
     return !terminal.environment(LINE).isEmpty();

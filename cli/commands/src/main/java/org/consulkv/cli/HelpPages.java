@@ -14,12 +14,7 @@ import org.consulkv.process.ExitCode;
 
 /// The help of the program, of each group of commands, and of each command. A page is selected by
 /// the words after `consul`; the empty name is the program.
-final class HelpPages {
-  private final CommandTable commands;
-
-  HelpPages(CommandTable commands) {
-    this.commands = commands;
-  }
+record HelpPages(CommandTable commands) {
 
   String text(String name) {
     String text = HelpText.of(description(name), subcommands(name), flags(name));

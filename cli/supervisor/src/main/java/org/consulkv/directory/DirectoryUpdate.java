@@ -36,12 +36,6 @@ public final class DirectoryUpdate {
   private final Map<String, byte[]> writes;
   private final Set<String> deletions;
 
-  /// An update whose new files only the owner may read.
-  public DirectoryUpdate(Path root, Map<String, byte[]> writes, Set<String> deletions)
-      throws IOException {
-    this(root, writes, deletions, 0b110_000_000);
-  }
-
   /// Checks the update, and changes nothing.
   ///
   /// @param fileMode the permissions of new files. Their readers may also list new folders.

@@ -25,14 +25,6 @@ public record SyncPlan(
     int kept,
     Map<String, Long> flags) {
 
-  public SyncPlan(
-      Map<String, byte[]> before,
-      SortedMap<String, byte[]> writes,
-      SortedSet<String> deletions,
-      int kept) {
-    this(before, writes, deletions, kept, Map.of());
-  }
-
   /// @param ignored selects names of the target that need no counterpart in the source
   public static SyncPlan of(
       Map<String, byte[]> source,
@@ -46,8 +38,8 @@ public record SyncPlan(
     SortedSet<String> extra = new TreeSet<>(target.keySet());
     extra.removeIf(ignored.or(source::containsKey));
     return prune
-        ? new SyncPlan(target, writes, extra, 0)
-        : new SyncPlan(target, writes, new TreeSet<>(), extra.size());
+        ? new SyncPlan(target, writes, extra, 0, Map.of())
+        : new SyncPlan(target, writes, new TreeSet<>(), extra.size(), Map.of());
   }
 
   public boolean isEmpty() {

@@ -88,22 +88,6 @@ public record SyncedPrefix(
     }
   }
 
-  /// Applies all changes at one index, and returns it. Keys keep their flags, unless the plan has
-  /// others.
-  ///
-  /// @param sender sends the request
-  /// @throws CommandError if a key has changed since the expected index
-  public long apply(
-      Transport client,
-      SyncPlan plan,
-      String expectedIndex,
-      String message,
-      boolean breaksLocks,
-      Function<Request, Response> sender) {
-    return tryApply(client, plan, expectedIndex, message, breaksLocks, sender)
-        .orElseThrow(() -> changedSince(expectedIndex));
-  }
-
   public CommandError changedSince(String expectedIndex) {
     return new CommandError(
         "Error! Keys under \""
@@ -113,8 +97,12 @@ public record SyncedPrefix(
             + ". Nothing was written; make a new plan.");
   }
 
-  /// As [#apply], but returns empty if a key has changed.
-  public OptionalLong tryApply(
+  /// Applies all changes at one index, and returns it. Keys keep their flags, unless the plan has
+  /// others.
+  ///
+  /// @param sender sends the request
+  /// @return empty if a key has changed since the expected index
+  public OptionalLong apply(
       Transport client,
       SyncPlan plan,
       String expectedIndex,

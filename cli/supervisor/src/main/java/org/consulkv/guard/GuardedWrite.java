@@ -219,8 +219,7 @@ public sealed interface GuardedWrite {
 
     @Override
     public OptionalLong apply(Transport client, Stored before) {
-      return folder.tryApply(
-          client.withTimeout(TIMEOUT), plan, expectedIndex, message, false, sender);
+      return folder.apply(client.withTimeout(TIMEOUT), plan, expectedIndex, message, false, sender);
     }
 
     @Override
@@ -259,13 +258,12 @@ public sealed interface GuardedWrite {
           writes.put(name, former);
         }
       }
-      return new SyncPlan(plan.writes(), writes, deletions, 0);
+      return new SyncPlan(plan.writes(), writes, deletions, 0, Map.of());
     }
 
     /// Each key gets the flags that it had in [#folder].
     private OptionalLong send(Transport client, SyncPlan changes, String index, String text) {
-      return folder.tryApply(
-          client.withTimeout(TIMEOUT), changes, index, text, false, Request::send);
+      return folder.apply(client.withTimeout(TIMEOUT), changes, index, text, false, Request::send);
     }
   }
 }

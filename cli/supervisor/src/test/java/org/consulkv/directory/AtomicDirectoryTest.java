@@ -224,7 +224,8 @@ class AtomicDirectoryTest {
 
   @Test
   void takesOverTheFoldersOfACopy() throws IOException {
-    new DirectoryUpdate(root, Map.of("conf.d/e/a", new byte[1], "b", new byte[1]), Set.of())
+    new DirectoryUpdate(
+            root, Map.of("conf.d/e/a", new byte[1], "b", new byte[1]), Set.of(), 0b110_000_000)
         .apply();
 
     write(directory, "1", "conf.d/e/a", "conf.d/new", "b");

@@ -44,7 +44,8 @@ class DirectoryUpdateTest {
   }
 
   private void write(String name, String... deletions) throws IOException {
-    new DirectoryUpdate(root, Map.of(name, new byte[] {'1'}), Set.of(deletions)).apply();
+    new DirectoryUpdate(root, Map.of(name, new byte[] {'1'}), Set.of(deletions), 0b110_000_000)
+        .apply();
   }
 
   private static Map<String, Object> giveAway(Path file, String mode) throws IOException {

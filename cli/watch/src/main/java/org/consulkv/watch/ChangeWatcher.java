@@ -44,7 +44,7 @@ public final class ChangeWatcher {
         (error, failures, _) -> {
           Duration pause = WatchLoop.doubling(failures, MAX_RETRY_SECONDS);
           String plan = "retry in " + pause.toSeconds() + "s";
-          errors.print(Watcher.errorLine(query.type(), error, plan));
+          errors.print(Watcher.errorLine(query.spec().type(), error, plan));
           return pause;
         };
     run(new WatchLoop(clock, recovery));

@@ -7,6 +7,7 @@ import java.util.List;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.PercentEncoding;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -20,7 +21,7 @@ import org.consulkv.protocol.watch.QueryCursor;
 ///
 /// @param temporaryFiles the directory for large results
 public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
-  private static final int NOT_FOUND = 404;
+
   private static final List<String> KEY_STATES =
       List.of("", "any", "passing", "warning", "starting", "critical");
 
@@ -139,7 +140,7 @@ public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
 
   /// Writes the value for handlers, as one line.
   void receive(Response response, WatchResult result) throws IOException, InterruptedException {
-    if (isKeys() && response.status() == NOT_FOUND) {
+    if (isKeys() && response.status() == KvPair.NOT_FOUND) {
       result.write("null");
     } else if (response.status() != 200) {
       throw response.unexpected();
@@ -215,9 +216,5 @@ public record WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
         .put("Flags", pair.number("Flags"))
         .put("Value", pair.get("Value"))
         .put("Session", pair.text("Session"));
-  }
-
-  String type() {
-    return spec.type();
   }
 }

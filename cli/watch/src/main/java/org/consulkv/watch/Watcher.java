@@ -64,7 +64,7 @@ public final class Watcher {
           position = "";
           cursor.reset();
           long seconds = Math.min(RETRY_SECONDS * failures * failures, MAX_RETRY_SECONDS);
-          errors.print(errorLine(query.type(), error, "retry in " + seconds + "s"));
+          errors.print(errorLine(query.spec().type(), error, "retry in " + seconds + "s"));
           return Duration.ofSeconds(seconds);
         };
     new WatchLoop(clock, recovery).run(() -> poll(clock));

@@ -7,12 +7,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 /// Runs a blocking discovery client on a thread that may block, once for each subscription.
-final class ReactiveDiscoveryAdapter implements ReactiveDiscoveryClient {
-  private final DiscoveryClient blocking;
-
-  ReactiveDiscoveryAdapter(DiscoveryClient blocking) {
-    this.blocking = blocking;
-  }
+record ReactiveDiscoveryAdapter(DiscoveryClient blocking) implements ReactiveDiscoveryClient {
 
   @Override
   public String description() {

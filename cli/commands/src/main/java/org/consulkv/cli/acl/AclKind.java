@@ -25,13 +25,11 @@ public enum AclKind {
       Map.of("global-management", MANAGEMENT_ID, "builtin/global-read-only", READ_ONLY_ID);
 
   private final String label;
-
   private final String listPath;
   private final String idField;
 
   AclKind(String label, String listPath, String idField) {
     this.label = label;
-
     this.listPath = listPath;
     this.idField = idField;
   }

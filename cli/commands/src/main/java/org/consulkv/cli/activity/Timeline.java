@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Request;
-import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.watch.QueryCursor;
 import org.consulkv.watch.ActivityPage;
@@ -131,12 +130,6 @@ final class Timeline {
   }
 
   private static CompletableFuture<Void> send(Request request) {
-    return CompletableFuture.runAsync(
-        () -> {
-          try (Response _ = request.send()) {
-            // Only its arrival matters.
-          }
-        },
-        Thread::startVirtualThread);
+    return CompletableFuture.runAsync(() -> request.send().close(), Thread::startVirtualThread);
   }
 }

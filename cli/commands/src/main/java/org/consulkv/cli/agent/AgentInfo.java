@@ -17,6 +17,7 @@ public final class AgentInfo extends OneAgentCommand {
 
   public AgentInfo() {
     super(RequestScope.AGENT, "Error querying agent");
+    acceptAnyAgent();
   }
 
   @Override
@@ -29,11 +30,6 @@ public final class AgentInfo extends OneAgentCommand {
         "name = value" on each line.
         """,
         "consul info");
-  }
-
-  @Override
-  protected boolean acceptsAnyAgent() {
-    return true;
   }
 
   @Override

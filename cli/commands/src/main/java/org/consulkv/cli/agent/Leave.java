@@ -12,6 +12,9 @@ import org.consulkv.process.ExitCode;
 public final class Leave extends OneAgentCommand {
   public Leave() {
     super(RequestScope.AGENT, "Error leaving");
+    explainSurplus(
+        "It stops the agent that it calls. To remove another, failed one: consul force-leave"
+            + " NODE");
   }
 
   @Override
@@ -24,12 +27,6 @@ public final class Leave extends OneAgentCommand {
         Raft group.
         """,
         "consul leave -http-addr=10.0.0.5:8500");
-  }
-
-  @Override
-  protected String describeSurplus() {
-    return "It stops the agent that it calls. To remove another, failed one: consul force-leave"
-        + " NODE";
   }
 
   @Override

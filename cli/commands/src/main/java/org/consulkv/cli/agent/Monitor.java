@@ -34,6 +34,7 @@ public final class Monitor extends OneAgentCommand {
 
   public Monitor() {
     super(RequestScope.AGENT, "Error starting monitor");
+    acceptAnyAgent();
   }
 
   @Override
@@ -46,11 +47,6 @@ public final class Monitor extends OneAgentCommand {
         you interrupt it or the agent closes the connection.
         """,
         "consul monitor -log-level=debug");
-  }
-
-  @Override
-  protected boolean acceptsAnyAgent() {
-    return true;
   }
 
   @Override

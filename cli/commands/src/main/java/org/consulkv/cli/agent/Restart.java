@@ -21,6 +21,7 @@ public final class Restart extends OneAgentCommand {
 
   public Restart() {
     super(RequestScope.AGENT, "Error restarting");
+    explainSurplus("It stops the agent that it calls. Select another one with -http-addr.");
   }
 
   @Override
@@ -38,11 +39,6 @@ public final class Restart extends OneAgentCommand {
         With the systemd unit, use "systemctl restart consul" instead.
         """,
         "consul restart");
-  }
-
-  @Override
-  protected String describeSurplus() {
-    return "It stops the agent that it calls. Select another one with -http-addr.";
   }
 
   @Override

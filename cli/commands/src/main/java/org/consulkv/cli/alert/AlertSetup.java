@@ -40,6 +40,7 @@ public final class AlertSetup extends AlertCommand {
 
   public AlertSetup() {
     super("Error setting up alerts");
+    limitOwnArguments(1);
   }
 
   @Override
@@ -58,11 +59,6 @@ public final class AlertSetup extends AlertCommand {
         keys that -key-prefix names.
         """,
         "consul alert setup -url=https://chat.example.com/hooks/SECRET -text alerts.hcl");
-  }
-
-  @Override
-  protected int ownArguments() {
-    return 1;
   }
 
   @Override

@@ -59,8 +59,7 @@ public final class CatalogService extends ClientCommand {
     String name = arguments.getFirst();
     Request request = HealthCalls.service(client, name);
     tags.all().forEach(tag -> request.param("tag", tag));
-    List<JsonObject> instances =
-        (passing.isOn() ? request.param("passing", "") : request).sendOk().objects();
+    List<JsonObject> instances = request.paramIf(passing.isOn(), "passing", "").sendOk().objects();
     if (format.printed(instances, terminal)) {
       return ExitCode.OK;
     }

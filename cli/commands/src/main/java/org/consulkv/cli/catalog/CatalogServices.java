@@ -34,6 +34,7 @@ public final class CatalogServices extends ClientCommand {
 
   public CatalogServices() {
     super(RequestScope.NAMESPACE, "Error listing services");
+    explainSurplus("\"consul catalog service SERVICE\" lists the instances of one service.");
   }
 
   @Override
@@ -45,11 +46,6 @@ public final class CatalogServices extends ClientCommand {
         The names are sorted. An empty result is not an error.
         """,
         "consul catalog services -tags");
-  }
-
-  @Override
-  protected String describeSurplus() {
-    return "\"consul catalog service SERVICE\" lists the instances of one service.";
   }
 
   @Override

@@ -40,6 +40,10 @@ public abstract class Command {
   private @Nullable OutputFormat declaredFormat;
   private boolean listsFormats = true;
 
+  private int textArguments = Integer.MAX_VALUE;
+  private int ownArguments = Integer.MAX_VALUE;
+  private @Nullable String surplus;
+
   /// Declares `-format`, whose value is checked before the command runs.
   protected final OutputFormat outputFormat() {
     return declareFormat("pretty", "Prints text (pretty) or JSON (json)");
@@ -111,7 +115,7 @@ public abstract class Command {
       suggestFlags(e, terminal);
       return onInvalidFlags(e, terminal);
     }
-    for (int i = 0; i < arguments.size() - Math.max(0, rest.size() - textArguments()); i++) {
+    for (int i = 0; i < arguments.size() - Math.max(0, rest.size() - textArguments); i++) {
       if (!Ascii.isAscii(arguments.get(i)) && !RawText.isUtf8(arguments.get(i))) {
         return terminal.fail(
             "Error: argument "
@@ -124,7 +128,7 @@ public abstract class Command {
     List<String> values = new ArrayList<>(rest);
     values.addAll(flags.quotableValues());
     terminal.setArguments(values);
-    correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments());
+    correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments);
     int status =
         rest.isEmpty() || acceptsArguments(rest, terminal)
             ? runAndReport(rest, terminal)
@@ -197,8 +201,14 @@ public abstract class Command {
   }
 
   /// Says what to give a command without arguments instead.
-  protected String describeSurplus() {
-    return ownOptions().orElse(describe().summary() + ". It has no arguments.") + listHint();
+  protected final void explainSurplus(String hint) {
+    surplus = hint;
+  }
+
+  private String describeSurplus() {
+    return surplus != null
+        ? surplus
+        : ownOptions().orElse(describe().summary() + ". It has no arguments.") + listHint();
   }
 
   /// Fails because a required option is missing, whose value may have been given as an argument.
@@ -270,15 +280,15 @@ public abstract class Command {
     }
   }
 
-  /// The number of arguments that must be UTF-8, as all flags must. The command passes further ones
-  /// on as [bytes][RawText].
-  protected int textArguments() {
-    return Integer.MAX_VALUE;
+  /// Sets the number of arguments that must be UTF-8, as all flags must. The command passes further
+  /// ones on as [bytes][RawText].
+  protected final void limitTextArguments(int count) {
+    textArguments = count;
   }
 
-  /// The number of arguments after which options belong to a program that the command runs.
-  protected int ownArguments() {
-    return Integer.MAX_VALUE;
+  /// Sets the number of arguments after which options belong to a program that the command runs.
+  protected final void limitOwnArguments(int count) {
+    ownArguments = count;
   }
 
   /// Whether one of the arguments is an option of this command, and was not marked with `--`.

@@ -15,19 +15,21 @@ public abstract class OneAgentCommand extends ClientCommand {
   private final Flag node =
       flags.string("node", "NAME", "Acts only on this agent, also through a load balancer");
 
+  private boolean acceptsAnyAgent;
+
   protected OneAgentCommand(RequestScope scope, String failure) {
     super(scope, failure);
   }
 
-  /// Whether the command is harmless on any agent, so that `-node` is never required.
-  protected boolean acceptsAnyAgent() {
-    return false;
+  /// Declares the command harmless on any agent, so that `-node` is never required.
+  protected final void acceptAnyAgent() {
+    acceptsAnyAgent = true;
   }
 
   @Override
   protected final Client addressed(Client client) {
     if (!node.isSet()) {
-      return acceptsAnyAgent() ? client : client.forOneAgent("");
+      return acceptsAnyAgent ? client : client.forOneAgent("");
     } else if (node.text().isEmpty()) {
       throw new CommandError("-node requires the name of a node");
     }

@@ -16,7 +16,6 @@ import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.process.InterruptHandler;
@@ -33,11 +32,8 @@ public final class Debug extends OneAgentCommand {
 
   private final ClientClock clock;
   private final Flag archive =
-      flags.declare(
-          "archive",
-          FlagKind.SWITCH,
-          "true",
-          "Packs the files into an archive; false leaves a directory");
+      flags.toggleOnByDefault(
+          "archive", "Packs the files into an archive; false leaves a directory");
   private final Flag capture =
       flags.list("capture", "TARGET", "Collects only this target instead of all");
   private final Flag duration =

@@ -34,6 +34,11 @@ public final class Demo extends Command {
 
   private final Flag offset = declareOffset(flags);
 
+  public Demo() {
+    explainSurplus(
+        "To cause a failure in a running demo: consul demo kill NAME, consul demo restart NAME");
+  }
+
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
@@ -49,11 +54,6 @@ public final class Demo extends Command {
         """,
         "consul demo",
         "consul demo -port-offset=1000");
-  }
-
-  @Override
-  protected String describeSurplus() {
-    return "To cause a failure in a running demo: consul demo kill NAME, consul demo restart NAME";
   }
 
   @Override

@@ -21,7 +21,6 @@ import org.consulkv.protocol.http.NetworkFault;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonObject;
-import org.consulkv.protocol.json.JsonWriter;
 
 /// `consul doctor`. The agent finds the problems, as it does for the web interface. The command
 /// itself only explains why an agent does not answer.
@@ -64,9 +63,7 @@ public final class Doctor extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     JsonObject report = examine(client.withTimeout(TIMEOUT));
-    if (format.isJson()) {
-      terminal.printData(JsonWriter.indented(report, "    "));
-    } else {
+    if (!format.printed(report, terminal)) {
       Color.printReport(text(report), terminal);
     }
     if (!report.list("Findings").isEmpty()) {

@@ -27,11 +27,7 @@ public final class Event extends ClientCommand {
 
   public Event() {
     super(RequestScope.AGENT, "Error firing event");
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitTextArguments(0);
   }
 
   @Override

@@ -30,6 +30,7 @@ public final class ExcludedCommand extends Command {
     if (scope != null) {
       ClientFlags.declare(flags, scope);
     }
+    limitOwnArguments(0);
   }
 
   /// Declares a flag.
@@ -51,11 +52,6 @@ public final class ExcludedCommand extends Command {
                   : flags.string(flag, value, description);
         };
     return this;
-  }
-
-  @Override
-  protected int ownArguments() {
-    return 0;
   }
 
   @Override

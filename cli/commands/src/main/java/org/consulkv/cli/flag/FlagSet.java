@@ -88,6 +88,11 @@ public final class FlagSet {
     return declare(name, FlagKind.UINT, defaultValue, description);
   }
 
+  @CheckReturnValue
+  public Flag toggleOnByDefault(String name, String description) {
+    return toggle(name, description).byDefault("true");
+  }
+
   private Flag add(String name, FlagKind kind, String valueName, String description) {
     Flag flag = new Flag(name, kind, valueName, description, section);
     flags.add(flag);

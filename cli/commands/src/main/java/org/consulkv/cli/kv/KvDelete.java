@@ -34,11 +34,7 @@ public final class KvDelete extends ClientCommand {
 
   public KvDelete() {
     super(RequestScope.NAMESPACE, "Error! Failed deleting");
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitTextArguments(0);
   }
 
   @Override

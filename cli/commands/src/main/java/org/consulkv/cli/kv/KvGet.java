@@ -58,11 +58,7 @@ public final class KvGet extends ClientCommand {
 
   public KvGet() {
     super(RequestScope.NAMESPACE, "Error querying Consul agent");
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitTextArguments(0);
   }
 
   @Override

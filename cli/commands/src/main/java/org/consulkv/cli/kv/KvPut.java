@@ -54,11 +54,7 @@ public final class KvPut extends ClientCommand {
 
   public KvPut() {
     super(RequestScope.NAMESPACE, "Error! Failed writing data");
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitTextArguments(0);
   }
 
   @Override

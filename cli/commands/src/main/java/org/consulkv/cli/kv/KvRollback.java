@@ -124,7 +124,8 @@ public final class KvRollback extends ClientCommand {
       written = Long.parseLong(keys.index());
     } else {
       written =
-          keys.apply(client, plan, keys.index(), message.text(), losses.breaksLocks(), sender);
+          keys.apply(client, plan, keys.index(), message.text(), losses.breaksLocks(), sender)
+              .orElseThrow(() -> keys.changedSince(keys.index()));
     }
     JsonObject result =
         new JsonObject()

@@ -216,7 +216,8 @@ public final class KvSync extends ClientCommand {
                 new GuardedWrite.OfFolder(keys, plan, expected, message.text(), sender),
                 client,
                 terminal)
-            : keys.apply(client, plan, expected, message.text(), losses.breaksLocks(), sender);
+            : keys.apply(client, plan, expected, message.text(), losses.breaksLocks(), sender)
+                .orElseThrow(() -> keys.changedSince(expected));
     return plan.isEmpty() && keys.index().equals(Long.toString(written))
         ? unapplied(plan, keys, terminal)
         : applied(plan, Long.toString(written), terminal);

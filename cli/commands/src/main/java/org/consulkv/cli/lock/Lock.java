@@ -12,7 +12,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay.StopSignals;
 import org.consulkv.protocol.http.ClientError;
@@ -34,7 +33,7 @@ public final class Lock extends ClientCommand {
   private final Flag agentless =
       flags.toggle("agentless", "Keeps the lock if the agent fails or leaves the cluster");
   private final Flag childExitCode =
-      flags.declare("child-exit-code", FlagKind.SWITCH, "true", "Exits with 2 if PROGRAM fails");
+      flags.toggleOnByDefault("child-exit-code", "Exits with 2 if PROGRAM fails");
   private final Flag monitorRetry =
       flags.integer(
           "monitor-retry",
@@ -46,8 +45,7 @@ public final class Lock extends ClientCommand {
       flags.string("name", "NAME", "Name of the session; made from PROGRAM and PREFIX if omitted");
   private final Flag passStdin = flags.toggle("pass-stdin", "Connects standard input to PROGRAM");
   private final Flag shell =
-      flags.declare(
-          "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
+      flags.toggleOnByDefault("shell", "Runs PROGRAM through $SHELL, or else /bin/sh");
   private final Flag stopSignal =
       flags.string("stop-signal", "SIGNAL", "Stops PROGRAM with this signal, such as QUIT");
   private final Flag timeout =
@@ -58,16 +56,8 @@ public final class Lock extends ClientCommand {
 
   public Lock() {
     super(RequestScope.DATACENTER, "Lock failed");
-  }
-
-  @Override
-  protected int ownArguments() {
-    return 2;
-  }
-
-  @Override
-  protected int textArguments() {
-    return 1;
+    limitOwnArguments(2);
+    limitTextArguments(1);
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.directory.AtomicDirectory;
 import org.consulkv.folder.FolderWatch;
@@ -45,9 +44,7 @@ final class ConfigurationFlags {
                 "reload", "SIGNAL", "Signal for PROGRAM after a change, such as HUP, or restart")
             .byDefault(RESTART);
     bake = flags.duration("bake", "30s", "Time for which earlier waves must pass with a change");
-    takeTurns =
-        flags.declare(
-            "take-turns", FlagKind.SWITCH, "true", "Loads a change in waves; if false, at once");
+    takeTurns = flags.toggleOnByDefault("take-turns", "Loads a change in waves; if false, at once");
   }
 
   /// Returns empty without `-config`.

@@ -15,7 +15,6 @@ import org.consulkv.cli.command.OneAgentCommand;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.process.ChildProcess;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
@@ -71,26 +70,15 @@ public final class ServicesRun extends OneAgentCommand {
   private final Flag weight =
       flags.unsigned("weight", "1", "Load balancing weight of the instance");
   private final Flag awaitPort =
-      flags.declare(
-          "await-port",
-          FlagKind.SWITCH,
-          "true",
-          "Keeps the instance critical unless -port accepts TCP connections");
+      flags.toggleOnByDefault(
+          "await-port", "Keeps the instance critical unless -port accepts TCP connections");
 
   private final ConfigurationFlags configurationFlags = new ConfigurationFlags(flags);
 
   public ServicesRun() {
     super(RequestScope.NAMESPACE, "Error registering service");
-  }
-
-  @Override
-  protected int ownArguments() {
-    return 1;
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitOwnArguments(1);
+    limitTextArguments(0);
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.GoValues;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
@@ -63,8 +62,7 @@ public final class Watch extends ClientCommand {
   private final Flag serviceId =
       flags.string("service_id", "ID", "Instance for the type agent_service");
   private final Flag shell =
-      flags.declare(
-          "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
+      flags.toggleOnByDefault("shell", "Runs PROGRAM through $SHELL, or else /bin/sh");
   private final Flag state =
       flags.string("state", "STATE", "Delivers only checks or keys in this state");
   private final Flag tag = flags.list("tag", "TAG", "Delivers only instances with this tag");
@@ -76,16 +74,8 @@ public final class Watch extends ClientCommand {
   public Watch() {
     super(RequestScope.DATACENTER, "Error querying Consul agent");
     acceptJsonFormat();
-  }
-
-  @Override
-  protected int ownArguments() {
-    return 1;
-  }
-
-  @Override
-  protected int textArguments() {
-    return 0;
+    limitOwnArguments(1);
+    limitTextArguments(0);
   }
 
   @Override

@@ -38,24 +38,8 @@ public final class ClientError extends RuntimeException {
 
   /// @param status that of the response, or [#NO_RESPONSE]
   public ClientError(String message, int status) {
-    this(
-        message,
-        "",
-        status,
-        status == NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER,
-        NetworkFault.OTHER,
-        message);
-  }
-
-  /// @param path see [#path]
-  public ClientError(
-      String message,
-      String path,
-      int status,
-      FailureKind kind,
-      NetworkFault fault,
-      String reason) {
-    this(message, new Details(path, status, kind, fault, reason, Duration.ZERO, "", ""), null);
+    FailureKind kind = status == NO_RESPONSE ? FailureKind.NO_RESPONSE : FailureKind.OTHER;
+    this(message, withoutHeaders("", status, kind, NetworkFault.OTHER, message), null);
   }
 
   private ClientError(String message, Details details, @Nullable Throwable cause) {
@@ -63,10 +47,16 @@ public final class ClientError extends RuntimeException {
     this.details = details;
   }
 
+  private static Details withoutHeaders(
+      String path, int status, FailureKind kind, NetworkFault fault, String reason) {
+    return new Details(path, status, kind, fault, reason, Duration.ZERO, "", "");
+  }
+
   /// Returns the error for a failure of the network.
   public static ClientError ofNetwork(
       String message, String path, NetworkFault fault, String reason) {
-    return new ClientError(message, path, NO_RESPONSE, FailureKind.NO_RESPONSE, fault, reason);
+    Details details = withoutHeaders(path, NO_RESPONSE, FailureKind.NO_RESPONSE, fault, reason);
+    return new ClientError(message, details, null);
   }
 
   public static ClientError ofNetwork(
@@ -77,14 +67,15 @@ public final class ClientError extends RuntimeException {
   /// Returns the error for a connection that has failed. A refused certificate is no outage.
   public static ClientError ofLostConnection(String message, Throwable cause) {
     return causes(cause).anyMatch(CertificateException.class::isInstance)
-        ? own(message, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED).with(message, cause)
+        ? own(message, OTHER_FAILURE, FailureKind.OTHER, NetworkFault.CERTIFICATE_UNTRUSTED)
+            .with(message, cause)
         : ofNetwork(message, NetworkFault.CLOSED, cause);
   }
 
   /// Returns the error for an agent that lacks an extension.
   public static ClientError unsupported(String feature) {
     String message = "the agent does not support " + feature + ", an extension of consul-kv";
-    return own(message, FailureKind.EXCLUDED, NetworkFault.OTHER);
+    return own(message, OTHER_FAILURE, FailureKind.EXCLUDED, NetworkFault.OTHER);
   }
 
   /// Returns the error for an interrupted call, and sets the interrupt status again.
@@ -94,8 +85,8 @@ public final class ClientError extends RuntimeException {
     return new ClientError(message).with(message, cause);
   }
 
-  private static ClientError own(String message, FailureKind kind, NetworkFault fault) {
-    return new ClientError(message, "", OTHER_FAILURE, kind, fault, message);
+  private static ClientError own(String message, int status, FailureKind kind, NetworkFault fault) {
+    return new ClientError(message, withoutHeaders("", status, kind, fault, message), null);
   }
 
   /// An error and its causes, which may form a cycle.
@@ -132,7 +123,7 @@ public final class ClientError extends RuntimeException {
   /// @param reason the operation's `What`
   public static ClientError ofOperation(String message, int status, String reason) {
     return ErrorsWithoutKind.isDenial(reason)
-        ? new ClientError(message, "", 403, FailureKind.FORBIDDEN, NetworkFault.OTHER, message)
+        ? own(message, 403, FailureKind.FORBIDDEN, NetworkFault.OTHER)
         : new ClientError(message, status);
   }
 

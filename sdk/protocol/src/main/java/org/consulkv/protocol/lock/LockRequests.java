@@ -161,10 +161,6 @@ public record LockRequests(Transport transport, Sender sender) {
     return KvCalls.delete(transport, key);
   }
 
-  Response send(Request request, int... statuses) {
-    return sender.send(request, statuses);
-  }
-
   /// Sends a write, and returns whether it has had its effect.
   boolean write(Request request) {
     return sender.send(request, 200).text().strip().equals("true");

@@ -1,8 +1,9 @@
 package org.consulkv.protocol.lock;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.protocol.api.SessionCalls;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -38,7 +39,7 @@ public final class LockSession {
     this.vital = vital;
     this.settings = settings;
     this.behavior = behavior;
-    lease = Lease.closed(settings.ttl(), Duration.ofNanos(nanos(settings.ttl()) / 3));
+    lease = Lease.closed(settings.ttl(), Duration.ofNanos(NANOSECONDS.convert(settings.ttl()) / 3));
   }
 
   /// Empty until it is created.
@@ -72,7 +73,7 @@ public final class LockSession {
     }
     long sentNanos = calls.clock().nanos();
     String created =
-        calls.send(SessionCalls.create(calls.transport(), body), 200).object().text("ID");
+        calls.sender().send(SessionCalls.create(calls.transport(), body), 200).object().text("ID");
     if (created.isEmpty()) {
       throw new ClientError("the agent returned no session ID");
     }
@@ -88,7 +89,7 @@ public final class LockSession {
   private boolean renew(LockRequests through) {
     long sentNanos = through.clock().nanos();
     Request request = SessionCalls.renew(through.transport(), id).waitingAtMost(Duration.ZERO);
-    try (Response response = through.send(request, 200, 404)) {
+    try (Response response = through.sender().send(request, 200, 404)) {
       boolean exists = response.status() == 200;
       lease = exists ? lease.confirmed(sentNanos) : lease.close();
       return exists;
@@ -119,10 +120,6 @@ public final class LockSession {
   public void destroy() {
     destroyed.complete(null);
     vital.write(SessionCalls.destroy(vital.transport(), id));
-  }
-
-  private static long nanos(Duration time) {
-    return TimeUnit.NANOSECONDS.convert(time);
   }
 
   /// Rounds up to milliseconds, because the API reads zero as "not set".

@@ -111,12 +111,8 @@ public final class Permit extends Contender {
     return keys.of(folder + session).session().equals(session);
   }
 
-  private int countAlive(LockRequests.Keys keys, Set<String> sessions) {
-    int alive = 0;
-    for (String session : sessions) {
-      alive += isAlive(keys, session) ? 1 : 0;
-    }
-    return alive;
+  private long countAlive(LockRequests.Keys keys, Set<String> sessions) {
+    return sessions.stream().filter(session -> isAlive(keys, session)).count();
   }
 
   /// Clients write a map from session ids to `true`; Consul's guide shows a list.

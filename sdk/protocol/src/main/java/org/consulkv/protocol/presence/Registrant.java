@@ -121,15 +121,11 @@ public final class Registrant {
     try (Response response = heartbeat.sendOk()) {
       return mode.isHonoredBy(response); // an older agent may have a local copy
     } catch (ClientError e) {
-      if (isMissing(e) || e.kind() == FailureKind.REFUSED) {
+      if (e.isNotFound() || e.kind() == FailureKind.REFUSED) {
         return false;
       }
       throw e;
     }
-  }
-
-  private static boolean isMissing(ClientError error) {
-    return error.status() == 404 || error.kind() == FailureKind.NOT_FOUND;
   }
 
   /// Returns the carrier, for the definition of the service.
@@ -169,7 +165,7 @@ public final class Registrant {
     try (Response response = from.addTo(request).send()) {
       if (response.status() != 200) {
         ClientError error = response.unexpected();
-        if (!isMissing(error)) {
+        if (!error.isNotFound()) {
           throw error;
         }
       }
