@@ -330,7 +330,7 @@ public record Publication(
         : Optional.empty();
   }
 
-  /// Returns empty for the notes of another check that happens to have the [#checkId].
+  /// Returns empty for the notes of another check that happens to have the ID of the carrier.
   public static Optional<Publication> parse(String text) {
     try {
       if (!(JsonReader.read(text.getBytes(UTF_8)) instanceof JsonObject notes)

@@ -9,6 +9,8 @@ import org.consulkv.protocol.http.Response;
 
 /// A command that acts on one agent. Through a load balancer, the agent refuses it unless `-node`
 /// has its name.
+///
+/// Threading: as [Command].
 public abstract class OneAgentCommand extends ClientCommand {
   private static final int MISDIRECTED = 421;
 
