@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.release.Release;
@@ -415,7 +416,7 @@ final class FakeAgent implements Agent {
       public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
       @Override
-      public void gauges(Consumer<GaugeValues> source) {}
+      public <T> void gauges(Supplier<T> input, BiConsumer<T, GaugeValues> report) {}
 
       @Override
       public MetricsHistory history() {

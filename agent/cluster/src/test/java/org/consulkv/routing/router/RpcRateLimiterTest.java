@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.api.LimitConfig;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -139,7 +140,7 @@ class RpcRateLimiterTest {
     public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
     @Override
-    public void gauges(Consumer<GaugeValues> source) {}
+    public <T> void gauges(Supplier<T> input, BiConsumer<T, GaugeValues> report) {}
 
     @Override
     public MetricsHistory history() {

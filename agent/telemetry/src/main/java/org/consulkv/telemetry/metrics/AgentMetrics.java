@@ -3,13 +3,10 @@ package org.consulkv.telemetry.metrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,8 +15,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
@@ -28,8 +26,6 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
-import org.consulkv.telemetry.metrics.MetricsDump.Gauge;
-import org.consulkv.telemetry.metrics.MetricsDump.Summary;
 import org.jspecify.annotations.Nullable;
 
 /// Collects metrics in intervals of ten seconds, as Consul does.
@@ -52,8 +48,8 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   /// bug cannot exhaust the memory.
   static final int MAX_METERS = 20_000;
 
-  private static final DateTimeFormatter TIMESTAMP =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
+  /// How long [#recentDump] reuses a reading of the incomplete first interval.
+  private static final Duration PARTIAL_READING_LIFE = Duration.ofSeconds(1);
 
   private volatile MetricNames names;
   private final String hostname;
@@ -65,9 +61,14 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   private final AtomicInteger seriesCount = new AtomicInteger();
   private final ConcurrentMap<SeriesName, DoubleSupplier> gauges = new ConcurrentSkipListMap<>();
-  private final List<Consumer<GaugeValues>> gaugeSources = new CopyOnWriteArrayList<>();
+  private final List<GaugeSource<?>> gaugeSources = new CopyOnWriteArrayList<>();
   private Instant started;
-  private @Nullable Reading last;
+  private @Nullable IntervalReading last;
+
+  /// The latest reading of the first interval, until that is complete.
+  private @Nullable IntervalReading partial;
+
+  private long partialNanos;
 
   /// Created at the end of the first interval, so that it does not delay the start.
   private @Nullable HistoryRecorder history;
@@ -139,16 +140,29 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   @Override
-  public void gauges(Consumer<GaugeValues> source) {
-    gaugeSources.add(source);
+  public <T> void gauges(Supplier<T> input, BiConsumer<T, GaugeValues> report) {
+    gaugeSources.add(new GaugeSource<>(input, report));
   }
 
   @Override
   public MetricsDump dump() {
-    Map<SeriesName, Double> values = readSources();
-    synchronized (this) {
-      return format(last == null ? read(false) : last, values);
+    return dump(readSources(), Duration.ZERO);
+  }
+
+  @Override
+  public MetricsDump recentDump() {
+    return dump(readSources(), PARTIAL_READING_LIFE);
+  }
+
+  private synchronized MetricsDump dump(List<GaugeReading> ofSources, Duration partialLife) {
+    if (last != null) {
+      return last.dump(names, ofSources);
     }
+    if (partial == null || clock.nanos() - partialNanos >= partialLife.toNanos()) {
+      partialNanos = clock.nanos();
+      partial = read(false);
+    }
+    return partial.dump(names, ofSources);
   }
 
   @Override
@@ -158,9 +172,9 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
         : Optional.empty();
   }
 
-  private synchronized String prometheusText(Map<SeriesName, Double> values) {
+  private synchronized String prometheusText(List<GaugeReading> ofSources) {
     PrometheusText text = new PrometheusText();
-    for (var gauge : shownGauges(readGauges(), values)) {
+    for (var gauge : shownGauges(ofSources)) {
       text.gauge(namesOf(gauge.getKey()).prometheus(), gauge.getKey(), gauge.getValue());
     }
     List<Series> active = activeSeries();
@@ -209,7 +223,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     exportCounters();
     if (exports++ % (INTERVAL.toNanos() / EXPORT_INTERVAL.toNanos()) == 0) {
       Set<SeriesName> shown = new HashSet<>();
-      for (var gauge : shownGauges(readGauges(), readSources())) {
+      for (var gauge : shownGauges(readSources())) {
         shown.add(gauge.getKey());
         exportValue(gauge.getKey(), gauge.getValue());
       }
@@ -258,22 +272,15 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private synchronized void startInterval() {
     recorded.values().forEach(series -> series.startInterval(clock.nanos()));
     last = read(true);
+    partial = null;
     if (history == null) {
       history = new HistoryRecorder();
     }
-    history.record(clock.now(), recorded.values(), last.gauges());
+    history.record(clock.now(), recorded.values(), last.gauges.values);
     started = clock.now();
   }
 
-  /// The values of one interval. They are filtered and named only if somebody asks for them.
-  ///
-  /// @param series only those with values, sorted
-  private record Reading(
-      Instant start,
-      Map<SeriesName, Double> gauges,
-      List<Map.Entry<SeriesName, Series.Interval>> series) {}
-
-  private Reading read(boolean reset) {
+  private IntervalReading read(boolean reset) {
     List<Map.Entry<SeriesName, Series.Interval>> intervals = new ArrayList<>();
     for (Series series : recorded.values()) {
       Series.Interval interval = series.interval(reset);
@@ -281,59 +288,29 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
         intervals.add(Map.entry(series.name, interval));
       }
     }
-    intervals.sort(Map.Entry.comparingByKey());
-    return new Reading(started, readGauges(), intervals);
-  }
-
-  private MetricsDump format(Reading reading, Map<SeriesName, Double> ofSources) {
-    List<Gauge> allGauges = new ArrayList<>();
-    for (var gauge : shownGauges(reading.gauges(), ofSources)) {
-      MetricNames.Names its = namesOf(gauge.getKey());
-      allGauges.add(new Gauge(its.shown(), gauge.getValue(), gauge.getKey().labels()));
-      String alias = its.alias();
-      if (alias != null) {
-        allGauges.add(new Gauge(alias, gauge.getValue(), gauge.getKey().labels()));
-      }
-    }
-    List<Summary> counters = new ArrayList<>();
-    List<Summary> samples = new ArrayList<>();
-    for (var series : reading.series()) {
-      SeriesName name = series.getKey();
-      MetricNames.Names its = namesOf(name);
-      if (its.passes()) {
-        (name.metric() instanceof CounterMetric ? counters : samples)
-            .add(series.getValue().summary(its.full(), name.labels()));
-      }
-    }
-    String timestamp = TIMESTAMP.format(reading.start().atZone(ZoneOffset.UTC));
-    return new MetricsDump(timestamp, allGauges, counters, samples);
+    return new IntervalReading(started, readGauges(), intervals);
   }
 
   /// Keeps their order.
-  private Map<SeriesName, Double> readGauges() {
+  private GaugeReading readGauges() {
     Map<SeriesName, Double> values = new LinkedHashMap<>();
     gauges.forEach((name, gauge) -> values.put(name, gauge.getAsDouble()));
-    return values;
+    return new GaugeReading(values);
   }
 
   /// Needs no lock, so that a slow source does not keep the timer's thread waiting for a reader.
-  private Map<SeriesName, Double> readSources() {
-    Map<SeriesName, Double> values = new LinkedHashMap<>(); // sources report in sorted runs
-    for (Consumer<GaugeValues> source : gaugeSources) {
-      source.accept((metric, value, labels) ->
-          values.merge(SeriesName.of(metric, labels), value, Double::sum));
+  private List<GaugeReading> readSources() {
+    List<GaugeReading> readings = new ArrayList<>();
+    for (GaugeSource<?> source : gaugeSources) {
+      readings.add(source.read());
     }
-    return values;
+    return readings;
   }
 
-  /// The gauges that pass the filters and have a value, sorted. Most of them are sorted already.
-  private List<Map.Entry<SeriesName, Double>> shownGauges(
-      Map<SeriesName, Double> registered, Map<SeriesName, Double> ofSources) {
-    List<Map.Entry<SeriesName, Double>> all = new ArrayList<>(registered.entrySet());
-    all.addAll(ofSources.entrySet());
-    all.removeIf(it -> it.getValue().isNaN() || !namesOf(it.getKey()).passes());
-    all.sort(Map.Entry.comparingByKey());
-    return all;
+  private List<Map.Entry<SeriesName, Double>> shownGauges(List<GaugeReading> ofSources) {
+    List<GaugeReading> all = new ArrayList<>(ofSources);
+    all.addFirst(readGauges());
+    return GaugeReading.shown(all, names);
   }
 
   /// The counters and then the samples that pass the filters and are active, each sorted.

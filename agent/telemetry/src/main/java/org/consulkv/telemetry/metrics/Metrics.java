@@ -1,8 +1,10 @@
 package org.consulkv.telemetry.metrics;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
 /// recording is fast, but looking them up is slow.
@@ -28,9 +30,23 @@ public interface Metrics {
   ///
   /// @param source called only when somebody reads or exports the metrics, and not for each
   ///   interval; by several threads at once
-  void gauges(Consumer<GaugeValues> source);
+  default void gauges(Consumer<GaugeValues> source) {
+    gauges(Object::new, (_, out) -> source.accept(out));
+  }
 
+  /// As [#gauges(Consumer)], for gauges that are a function of one value.
+  ///
+  /// @param input returns a value that does not change afterwards
+  /// @param report not called again while the input is equal to the previous one
+  <T> void gauges(Supplier<T> input, BiConsumer<T, GaugeValues> report);
+
+  /// The last complete interval, or the first one so far, with the current values of [#gauges].
   MetricsDump dump();
+
+  /// As [#dump], but the reading of the incomplete first interval can be up to a second old.
+  default MetricsDump recentDump() {
+    return dump();
+  }
 
   /// Selected metrics of the last hour, whatever the filters of the configuration.
   MetricsHistory history();

@@ -3,6 +3,8 @@ package org.consulkv.telemetry.metrics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The answer of `/v1/agent/metrics`: the last complete interval of ten seconds.
 ///
@@ -11,7 +13,23 @@ public record MetricsDump(
     String timestamp, List<Gauge> gauges, List<Summary> counters, List<Summary> samples) {
 
   /// A value at one moment.
-  public record Gauge(String name, double value, Map<String, String> labels) {}
+  public record Gauge(String name, double value, Map<String, String> labels) {
+    // Written out because each scrape compares gauges, and the method that Java generates is slow
+    // until it is compiled.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Gauge that
+          && Double.compare(value, that.value) == 0
+          && name.equals(that.name)
+          && labels.equals(that.labels);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(name, value, labels);
+    }
+  }
 
   /// The values that were recorded during the interval.
   public record Summary(

@@ -1,6 +1,6 @@
 package org.consulkv.telemetry.server;
 
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +29,9 @@ public final class CallerGauges {
   /// The greatest values by the label of their caller, and the sum of the rest as `other`.
   static Map<String, Double> heaviest(List<CallerRates> all, ToDoubleFunction<CallerRates> value) {
     Map<String, Double> values = new HashMap<>(Map.of(CallerRates.OTHER, 0.0));
-    for (CallerRates it :
-        all.stream().sorted(Comparator.comparingDouble(value).reversed()).toList()) {
+    List<CallerRates> sorted = new ArrayList<>(all);
+    sorted.sort((a, b) -> Double.compare(value.applyAsDouble(b), value.applyAsDouble(a)));
+    for (CallerRates it : sorted) {
       String label = it.name().isEmpty() ? it.kind() : it.kind() + ":" + it.name();
       values.merge(
           values.size() > NAMED_CALLERS ? CallerRates.OTHER : label,

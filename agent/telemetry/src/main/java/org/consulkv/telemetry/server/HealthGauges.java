@@ -5,25 +5,53 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.net.Ascii;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.health.HealthCensus;
 import org.consulkv.state.health.HealthCounts;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
+import org.consulkv.state.outage.Outages;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics.GaugeValues;
 
 /// Reports a [HealthCensus] as gauges. Zeros are reported too, because StatsD keeps the last value
 /// of a gauge that disappears.
+///
+/// Threading: guarded by its own lock.
 final class HealthGauges {
   /// Each has six series.
   static final int MAX_SERVICES = 500;
 
   private static final int NAME_CHARS = 256;
 
-  private HealthGauges() {}
+  private final HealthCensus census;
+  private List<Outage> outages = List.of();
+  private long outagesIndex = -1;
+  private long outagesSecond;
 
-  static void report(
-      HealthCensus.Catalog catalog, HealthCounts keys, List<Outage> outages, GaugeValues out) {
+  /// The input of the gauges.
+  record Counts(HealthCensus.Catalog catalog, HealthCounts keys, List<Outage> outages) {}
+
+  HealthGauges(CatalogDigests digests) {
+    census = new HealthCensus(digests, MAX_SERVICES);
+  }
+
+  /// Replays the activity log for the outages only after a write, or in a new second, because they
+  /// also end with time.
+  synchronized Counts count(Snapshot state, long nowMillis) {
+    long index = state.lastExact().index();
+    if (index != outagesIndex || nowMillis / 1000 != outagesSecond) {
+      outages = Outages.of(state, nowMillis).present();
+      outagesIndex = index;
+      outagesSecond = nowMillis / 1000;
+    }
+    return new Counts(census.catalog(state, nowMillis), census.keys(state, nowMillis), outages);
+  }
+
+  static void report(Counts counts, GaugeValues out) {
+    HealthCensus.Catalog catalog = counts.catalog();
+    HealthCounts keys = counts.keys();
     for (HealthCounts.Status status : HealthCounts.Status.values()) {
       String label = Ascii.lower(status.name());
       out.add(GaugeMetric.HEALTH_INSTANCES, catalog.instances().of(status), label);
@@ -41,7 +69,8 @@ final class HealthGauges {
       out.add(GaugeMetric.HEALTH_SERVICE_FLAPPING, service.instances().flapping(), label(service));
     }
     Map<HealthCensus.ServiceState, Integer> omitted = new EnumMap<>(catalog.omitted());
-    omitted.merge(HealthCensus.ServiceState.DOWN, reportOutages(outages, out), Integer::sum);
+    omitted.merge(
+        HealthCensus.ServiceState.DOWN, reportOutages(counts.outages(), out), Integer::sum);
     omitted.forEach((state, count) ->
         out.add(GaugeMetric.HEALTH_OMITTED_SERVICES, count, Ascii.lower(state.name())));
   }

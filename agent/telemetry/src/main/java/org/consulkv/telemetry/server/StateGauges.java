@@ -1,6 +1,7 @@
 package org.consulkv.telemetry.server;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -15,8 +16,6 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
-import org.consulkv.state.health.HealthCensus;
-import org.consulkv.state.outage.Outages;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -74,18 +73,13 @@ public final class StateGauges {
         () -> usage.get().billableServiceInstances(),
         datacenter);
     gauges.add(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
-    var census = new HealthCensus(digests, HealthGauges.MAX_SERVICES);
-    metrics.gauges(out -> {
-      if (gauges.replica.hasValidState()) {
-        Snapshot now = state.get();
-        long nowMillis = clock.now().toEpochMilli();
-        HealthGauges.report(
-            census.catalog(now, nowMillis),
-            census.keys(now, nowMillis),
-            Outages.of(now, nowMillis).present(),
-            out);
-      }
-    });
+    var health = new HealthGauges(digests);
+    metrics.gauges(
+        () ->
+            gauges.replica.hasValidState()
+                ? Optional.of(health.count(state.get(), clock.now().toEpochMilli()))
+                : Optional.<HealthGauges.Counts>empty(),
+        (counts, out) -> counts.ifPresent(it -> HealthGauges.report(it, out)));
     for (String kind : MESH_KINDS) {
       gauges.add(
           GaugeMetric.STATE_CONNECT_INSTANCES,

@@ -81,6 +81,39 @@ class AgentMetricsTest {
   }
 
   @Test
+  void reusesAReadingOfTheFirstIntervalForOneSecond() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    assertThat(meters.recentDump().counters()).isEmpty();
+    meters.counter(CounterMetric.RPC_REQUEST).add(2);
+    time.advance(Duration.ofMillis(999));
+    assertThat(meters.recentDump().counters()).isEmpty();
+    time.advance(Duration.ofMillis(1));
+    assertThat(meters.recentDump().counters()).hasSize(1);
+  }
+
+  @Test
+  void computesGaugesAgainOnlyWhenTheirInputChanges() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    int[] input = {1};
+    int[] reports = {0};
+    meters.gauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, () -> 7);
+    meters.gauge(GaugeMetric.SERVER_SICK, () -> 9);
+    meters.gauges(
+        () -> input[0],
+        (value, out) -> {
+          reports[0]++;
+          out.add(GaugeMetric.CALLERS_BUSY, value, "other");
+        });
+    time.advance(Duration.ofSeconds(10));
+    assertThat(meters.recentDump()).isEqualTo(meters.recentDump());
+    assertThat(reports[0]).isEqualTo(1);
+    input[0] = 2;
+    assertThat(meters.recentDump().gauges())
+        .extracting(MetricsDump.Gauge::value)
+        .containsExactly(7.0, 2.0, 9.0);
+  }
+
+  @Test
   void combinesNewMetricsBeyondTheLimit() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
     meters.counter(CounterMetric.RPC_QUERY).add(1);

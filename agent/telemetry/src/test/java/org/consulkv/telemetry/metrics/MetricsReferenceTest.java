@@ -143,7 +143,8 @@ services that have changed. The result is reused until health changes.\
       This page lists every metric of an agent. [Compatibility](compatibility.md#metrics) names the Consul metrics that are
       missing.
 
-      `GET /v1/agent/metrics` returns the last completed interval of ten seconds as JSON. With `?format=prometheus`, it
+      `GET /v1/agent/metrics` returns the last completed interval of ten seconds as JSON. Until the first one ends, it
+      returns the values so far, which can be a second old. With `?format=prometheus`, it
       returns the Prometheus text format, if you set `telemetry.prometheus_retention_time`. The
       [keys of `telemetry`](configuration.md#telemetry) also filter metrics and change the prefix `consul`.
 

@@ -49,10 +49,10 @@ public final class AgentJson {
           .field("Stats", TEXT_MAP.map())
           .field("Meta");
 
-  private static final JsonMapping<MetricsDump.Gauge> GAUGE =
+  static final JsonMapping<MetricsDump.Gauge> GAUGE =
       JsonMapping.of(MetricsDump.Gauge.class).field("Name").field("Value").field("Labels");
 
-  private static final JsonMapping<MetricsDump.Summary> SUMMARY =
+  static final JsonMapping<MetricsDump.Summary> SUMMARY =
       JsonMapping.of(MetricsDump.Summary.class)
           .field("Name")
           .field("Count")

@@ -12,6 +12,7 @@ import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.environment.AgentException;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
@@ -63,9 +64,10 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
         .on("GET", RouteGuard.FILTERED, this::members)
         .describe("listMembers", "List the members of a gossip pool", ApiType.MEMBER.list())
         .takes(Parameter.WAN, Parameter.SEGMENT, Parameter.FILTER);
+    var encoder = new MetricsEncoder();
     routes
         .at("/v1/agent/metrics")
-        .on("GET", RouteGuard.AGENT_READ, this::metrics)
+        .on("GET", RouteGuard.AGENT_READ, request -> metrics(request, encoder))
         .describe("readMetrics", "Read the metrics", ApiType.METRICS, ApiType.TEXT)
         .takes(Parameter.FORMAT_METRICS);
     routes
@@ -163,7 +165,7 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
                 json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected.stream().toList())));
   }
 
-  private void metrics(ApiRequest request) {
+  private void metrics(ApiRequest request, MetricsEncoder encoder) {
     boolean prometheus =
         request.query().first(Parameter.FORMAT_METRICS).equals("prometheus")
             || AcceptedMetricsFormat.isPrometheus(request.header("Accept"));
@@ -174,11 +176,24 @@ public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) 
               () -> agent.metrics().prometheus().map(text -> text + PrometheusProcess.text()),
               mayBlock),
           text -> sendPrometheus(request, text));
+    } else if (request.head().pretty()) {
+      request.follow(
+          CompletableFuture.supplyAsync(agent.metrics()::recentDump, mayBlock),
+          dump -> request.json(json -> AgentJson.METRICS.write(json, dump)));
     } else {
       request.follow(
-          CompletableFuture.supplyAsync(agent.metrics()::dump, mayBlock),
-          dump -> request.json(json -> AgentJson.METRICS.write(json, dump)));
+          CompletableFuture.supplyAsync(
+              () -> encoder.encode(agent.metrics().recentDump()), mayBlock),
+          body -> sendJson(request, body));
     }
+  }
+
+  private static void sendJson(ApiRequest request, byte[] body) {
+    Response reply = request.reply(200).headerLines(Headers.JSON).body(body);
+    if (body.length > HttpLimits.WHOLE_ANSWER_BYTES) {
+      reply.streamInPieces();
+    }
+    request.send(reply);
   }
 
   private static void sendPrometheus(ApiRequest request, Optional<String> text) {

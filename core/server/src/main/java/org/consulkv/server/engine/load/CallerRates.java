@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.load;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,7 +42,9 @@ public record CallerRates(
   public static List<CallerRates> sum(Collection<CallerRates> parts) {
     Map<OrderedKey, CallerRates> sums = new LinkedHashMap<>();
     parts.forEach(part -> sums.merge(OrderedKey.of(part.kind, part.name), part, CallerRates::plus));
-    return sums.values().stream().sorted(HEAVIEST_FIRST).toList();
+    List<CallerRates> all = new ArrayList<>(sums.values());
+    all.sort(HEAVIEST_FIRST);
+    return List.copyOf(all);
   }
 
   public double requests() {

@@ -98,8 +98,13 @@ public final class Json {
     }
   }
 
+  /// Returns a generator for several values, which the caller closes. The stream stays open.
+  public static JsonGenerator generator(OutputStream out, boolean pretty) {
+    return FACTORY.createGenerator(new Context(pretty), out);
+  }
+
   private static void generate(OutputStream out, boolean pretty, Content content) {
-    try (JsonGenerator json = FACTORY.createGenerator(new Context(pretty), out)) {
+    try (JsonGenerator json = generator(out, pretty)) {
       content.write(json);
       if (pretty) {
         json.writeRaw('\n');
