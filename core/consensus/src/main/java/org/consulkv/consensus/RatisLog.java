@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.thread.ThreadPool;
@@ -25,6 +26,7 @@ import org.consulkv.consensus.peer.RaftPeerFilter;
 import org.consulkv.consensus.ratis.RaftRpc;
 import org.consulkv.consensus.ratis.RatisMembership;
 import org.consulkv.consensus.ratis.RatisNode;
+import org.consulkv.consensus.ratis.Readers;
 import org.consulkv.consensus.read.ReadIndex;
 import org.consulkv.consensus.repair.StateTransfer;
 import org.consulkv.consensus.replica.Replica;
@@ -315,6 +317,22 @@ public final class RatisLog<R> implements DurableLog<R> {
   }
 
   @Override
+  public void setReaders(BooleanSupplier hasReaders) {
+    rpc.readers().setTest(hasReaders);
+  }
+
+  @Override
+  public CompletableFuture<Void> deferredApplied() {
+    RatisNode<R> node = rpc.readers().wereAbsent() ? supervisor.node() : null;
+    return node == null
+        ? DONE
+        : replica
+            .reached(node.flushIndex())
+            .copy()
+            .completeOnTimeout(null, Readers.MAX_DELAY_NANOS, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
   public void onLeadership(LeadershipListener listener) {
     leadership.add(listener);
   }
@@ -373,7 +391,7 @@ public final class RatisLog<R> implements DurableLog<R> {
 
   private void append(Batch<R> batch) {
     try {
-      disk.require(batch.bytes());
+      disk.reserveEntry(batch.bytes());
     } catch (LogException full) {
       // If another server will take over, the commands can wait for it.
       batch.fail(

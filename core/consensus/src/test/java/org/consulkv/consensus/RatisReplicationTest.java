@@ -84,6 +84,22 @@ class RatisReplicationTest {
   }
 
   @Test
+  void followersWithoutReadersApplyEveryWriteAndPassTheReadBarrier() {
+    servers.all().forEach(server -> server.log().setReaders(() -> false));
+    RestartableLog leader = servers.leader();
+    for (int i = 0; i < 20; i++) {
+      String command = "c" + i;
+      leader.commit(command);
+      RestartableLog follower = servers.follower();
+      follower.log().deferredApplied().orTimeout(20, SECONDS).join();
+      follower.log().readBarrier().orTimeout(20, SECONDS).join();
+      assertThat(follower.stateMachine().commands()).contains(command);
+    }
+    Await.until(
+        () -> servers.all().stream().allMatch(it -> it.stateMachine().commands().size() == 20));
+  }
+
+  @Test
   void readsThroughEveryServerSeeAllAcknowledgedWrites() {
     RestartableLog leader = servers.leader();
     for (int i = 0; i < 200; i++) {

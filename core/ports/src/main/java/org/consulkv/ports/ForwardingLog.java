@@ -2,6 +2,7 @@ package org.consulkv.ports;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// The base of a log that wraps another one, and leaves its storage and its members as they are.
 ///
@@ -26,6 +27,16 @@ public abstract class ForwardingLog<R> implements ReplicatedLog<R> {
   @Override
   public CompletableFuture<Void> reached(long index) {
     return log.reached(index);
+  }
+
+  @Override
+  public void setReaders(BooleanSupplier hasReaders) {
+    log.setReaders(hasReaders);
+  }
+
+  @Override
+  public CompletableFuture<Void> deferredApplied() {
+    return log.deferredApplied();
   }
 
   @Override

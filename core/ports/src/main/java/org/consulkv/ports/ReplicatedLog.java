@@ -3,6 +3,7 @@ package org.consulkv.ports;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.consulkv.base.binary.Bytes;
 
 /// An ordered log of commands that is replicated to a majority of servers. Every server applies the
@@ -12,6 +13,8 @@ import org.consulkv.base.binary.Bytes;
 ///
 /// @param <R> type of the outcome of a command
 public interface ReplicatedLog<R> extends AutoCloseable {
+  CompletableFuture<Void> NOTHING_DEFERRED = CompletableFuture.completedFuture(null);
+
   /// Proposes a command. The future completes with its outcome, after the command is durable on a
   /// majority and applied on this server. It fails with a [LogException], whose reason says whether
   /// the command can still be applied later.
@@ -66,6 +69,17 @@ public interface ReplicatedLog<R> extends AutoCloseable {
   /// a log with only one server.
   default CompletableFuture<Void> reached(long index) {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /// Sets the test whether clients read the state of this server, or wait for it. While they do
+  /// not, a follower may apply an entry a few milliseconds later, which saves messages. The test
+  /// must not block.
+  default void setReaders(BooleanSupplier hasReaders) {}
+
+  /// Completes when this server has applied what it has [put off][#setReaders] for lack of readers,
+  /// or after a few milliseconds. Usually it is already complete, and it never fails.
+  default CompletableFuture<Void> deferredApplied() {
+    return NOTHING_DEFERRED;
   }
 
   /// Changes the members of the Raft group.

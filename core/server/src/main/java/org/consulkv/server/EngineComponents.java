@@ -108,6 +108,7 @@ final class EngineComponents implements AutoCloseable {
             resources.requestWorkers("query"),
             config.limits().parked(),
             resources.openRequests());
+    log.setReaders(() -> reads.activity().updateAndTest() || blockingQueries.hasWaitingClients());
     eviction =
         BlockingQueryEviction.start(
             log.health(), reads, blockingQueries, timers, resources.blocking());

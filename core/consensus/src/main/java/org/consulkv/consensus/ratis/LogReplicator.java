@@ -13,8 +13,12 @@ import org.slf4j.LoggerFactory;
 
 /// Decides what the leader sends to one follower and when: up to [#MAX_REQUESTS] requests with
 /// entries at a time, heartbeats, and a snapshot if the log no longer has the entries that the
-/// follower needs. When entries are committed that the follower has, it is notified at once instead
-/// of with the next heartbeat.
+/// follower needs.
+///
+/// A follower applies an entry when it learns that it is committed. Each request says so, but the
+/// next one may be far away. So the leader announces a commit in a heartbeat of its own, which
+/// costs the follower nearly as much as the entry did. It does that at once if the follower has
+/// readers. Otherwise it waits for [#ANNOUNCE_DELAY], in which the next entry may carry the news.
 ///
 /// Threading: one thread at a time, except for [#unanswered] and [#isResponsive].
 final class LogReplicator {
@@ -28,6 +32,9 @@ final class LogReplicator {
 
   /// Delay before sending again after a request was lost.
   static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
+  /// The longest delay of a commit for a follower without readers.
+  static final Duration ANNOUNCE_DELAY = Duration.ofMillis(5);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
@@ -48,6 +55,15 @@ final class LogReplicator {
   private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
   private long retryAtNanos;
+  private boolean hasReaders = true;
+
+  /// Whether a commit waits for its announcement, and since when.
+  private boolean isDelaying;
+
+  private long delayedNanos;
+
+  /// When the caller of [#send] calls it again at the latest.
+  private long nextSendNanos;
 
   private volatile boolean responsive;
 
@@ -121,6 +137,7 @@ final class LogReplicator {
     this.follower = follower;
     this.clock = clock;
     this.retryAtNanos = clock.nanos();
+    this.delayedNanos = retryAtNanos - ANNOUNCE_DELAY.toNanos();
   }
 
   /// Number of unanswered requests with entries.
@@ -143,19 +160,22 @@ final class LogReplicator {
     } else if (responsive) {
       installSnapshot();
     } else {
+      isDelaying = false;
       sendHeartbeatIfDue();
     }
+    nextSendNanos = clock.nanos() + untilNext().toNanos();
   }
 
-  /// As [#send], for a thread that must not block. It does not shorten [#untilNext].
+  /// As [#send], for a thread that must not block.
   ///
-  /// @return false if nothing was done because the follower does not keep up; call [#send] then
+  /// @return false if [#send] must be called now: the follower does not keep up, or [#untilNext]
+  ///   has become shorter
   boolean trySend() throws IOException {
     if (!pipelining || isPausing() || !follower.isNearlyCurrent()) {
       return false;
     }
     sendFromLog();
-    return true;
+    return !isDelaying || nextSendNanos - announceNanos() <= 0;
   }
 
   private boolean isPausing() {
@@ -171,9 +191,20 @@ final class LogReplicator {
   /// Time until the next call of [#send], unless entries or replies arrive earlier.
   Duration untilNext() {
     Duration retry = Duration.ofNanos(retryAtNanos - clock.nanos());
+    if (retry.isPositive()) {
+      return retry;
+    }
     Duration wait =
-        retry.isPositive() ? retry : Duration.ofMillis(Math.max(1, follower.heartbeatDueMillis()));
-    return wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
+        Duration.ofMillis(Math.clamp(follower.heartbeatDueMillis(), 1, MAX_WAIT.toMillis()));
+    // Also if an entry has carried the commit: the next delay then need not wake the caller.
+    Duration announcement = Duration.ofNanos(announceNanos() - clock.nanos());
+    return (isDelaying || announcement.isPositive()) && announcement.compareTo(wait) < 0
+        ? announcement
+        : wait;
+  }
+
+  private long announceNanos() {
+    return delayedNanos + ANNOUNCE_DELAY.toNanos();
   }
 
   private void sendHeartbeatIfDue() throws IOException {
@@ -201,11 +232,17 @@ final class LogReplicator {
   /// heartbeat.
   private void sendCommitIndex() throws IOException {
     long committed = follower.leaderCommitIndex();
-    if (requests.get() == 0
-        && committed > sentCommitIndex
-        && committed > follower.commitIndex()
-        && !follower.hasUnsentEntries()) {
+    if (requests.get() > 0
+        || committed <= sentCommitIndex
+        || committed <= follower.commitIndex()
+        || follower.hasUnsentEntries()) {
+      isDelaying = false;
+    } else if (hasReaders || (isDelaying && announceNanos() - clock.nanos() <= 0)) {
+      isDelaying = false;
       sendHeartbeat();
+    } else if (!isDelaying) {
+      isDelaying = true;
+      delayedNanos = clock.nanos();
     }
   }
 
@@ -238,6 +275,7 @@ final class LogReplicator {
       lost(sent);
       return;
     }
+    hasReaders = Readers.exist(reply);
     switch (reply.getResult()) {
       case SUCCESS -> pipelining = true;
       case NOT_LEADER -> follower.laterTerm(reply.getTerm());
@@ -277,6 +315,7 @@ final class LogReplicator {
 
   private void startGeneration() {
     generation++;
+    isDelaying = false;
     pipelining = false;
     sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
   }

@@ -44,6 +44,7 @@ public final class RaftRpc implements AutoCloseable {
   private final LastContact lastContact = new LastContact(new SystemClock());
   private final Eligibility eligibility = new Eligibility();
   private final PeerReports reports;
+  private final Readers readers = new Readers(new SystemClock());
 
   /// Addresses from the configuration in the log, used for servers that the address book does not
   /// know; they may be outdated.
@@ -114,6 +115,10 @@ public final class RaftRpc implements AutoCloseable {
 
   public Eligibility eligibility() {
     return eligibility;
+  }
+
+  public Readers readers() {
+    return readers;
   }
 
   public PeerReports reports() {

@@ -239,7 +239,7 @@ final class RaftTransport implements RaftServerRpc {
     if (reply.getResult() != AppendResult.NOT_LEADER) {
       rpc.lastContact().update(reply.getTerm());
     }
-    return reply;
+    return rpc.readers().report(reply);
   }
 
   /// Processes a request on this server.

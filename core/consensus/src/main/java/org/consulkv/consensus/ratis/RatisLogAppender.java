@@ -208,7 +208,8 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
     follower.updateLastRpcResponseTime();
     follower.updateLastRespondedAppendEntriesSendTime(sent);
     if (reply.getResult() == AppendResult.SUCCESS) {
-      getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+      // Not through the leader's state, which would update watch requests that nobody makes.
+      boolean _ = follower.updateCommitIndex(reply.getFollowerCommit());
       if (follower.updateMatchIndex(reply.getMatchIndex())) {
         follower.updateNextIndex(reply.getMatchIndex() + 1);
         getLeaderState().onFollowerSuccessAppendEntries(follower);
@@ -306,7 +307,10 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
     @Override
     public @Nullable AppendEntriesRequestProto newRequest(boolean heartbeat) throws IOException {
       try {
-        return newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
+        AppendEntriesRequestProto request =
+            newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
+        // Ratis adds the commit index and the address of each server, only to report them.
+        return request == null ? null : request.toBuilder().clearCommitInfos().build();
       } catch (RaftLogIOException e) {
         readFailed();
         throw e;

@@ -5,6 +5,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 
@@ -16,16 +18,32 @@ public final class DiskSpaceGuard {
   /// Reserved for Ratis: preallocated segments, and the files with its term and its configuration.
   static final long RESERVED_BYTES = 2L * LogSegment.PREALLOCATED_BYTES;
 
+  /// With so much space, and for so long after a measurement, entries need none of their own.
+  private static final long AMPLE_BYTES = 1L << 30;
+
+  private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Path directory;
   private final FreeSpace freeSpace;
   private volatile long lastFreeBytes = Long.MAX_VALUE;
+
+  private final long trustedNanos;
+  private volatile long measuredNanos;
+  private final AtomicLong bytesSinceMeasured = new AtomicLong();
 
   /// Number of free bytes on a disk.
   public interface FreeSpace {
     long bytes() throws IOException;
   }
 
+  /// Creates a guard that measures for each entry.
   public DiskSpaceGuard(Path directory, FreeSpace freeSpace) {
+    this(directory, freeSpace, 0);
+  }
+
+  DiskSpaceGuard(Path directory, FreeSpace freeSpace, long trustedNanos) {
+    this.trustedNanos = trustedNanos;
+    measuredNanos = System.nanoTime() - trustedNanos;
     this.directory = directory;
     this.freeSpace = freeSpace;
   }
@@ -33,7 +51,7 @@ public final class DiskSpaceGuard {
   /// @param directory an existing directory on the disk
   public static DiskSpaceGuard of(Path directory) throws IOException {
     FileStore store = Files.getFileStore(directory);
-    return new DiskSpaceGuard(directory, store::getUsableSpace);
+    return new DiskSpaceGuard(directory, store::getUsableSpace, TRUSTED_NANOS);
   }
 
   /// @throws LogException with [Reason#STORAGE] if it cannot be determined
@@ -41,6 +59,8 @@ public final class DiskSpaceGuard {
     try {
       long free = freeSpace.bytes();
       lastFreeBytes = free;
+      bytesSinceMeasured.set(0);
+      measuredNanos = System.nanoTime();
       return free;
     } catch (IOException e) {
       throw new LogException(
@@ -51,6 +71,14 @@ public final class DiskSpaceGuard {
   /// The last result of [#freeBytes]. Does not use the disk.
   public long lastFreeBytes() {
     return lastFreeBytes;
+  }
+
+  /// As [#require], but trusts a recent measurement of ample space.
+  public void reserveEntry(long bytes) {
+    if (System.nanoTime() - measuredNanos >= trustedNanos
+        || lastFreeBytes - bytesSinceMeasured.addAndGet(bytes) < AMPLE_BYTES) {
+      require(bytes);
+    }
   }
 
   /// @throws LogException with [Reason#STORAGE] if writing `bytes` would leave less than

@@ -9,6 +9,8 @@ import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogReplicatorTest {
   private final VirtualTime time = new VirtualTime();
@@ -59,6 +61,50 @@ class LogReplicatorTest {
     assertThat(follower.sent.getFirst().request().getLeaderCommit()).isZero();
     replicator.send();
     assertThat(follower.sent).as("once").hasSize(1);
+  }
+
+  /// The budget of messages for each write and follower.
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2"})
+  void aWriteCostsASecondMessageOnlyIfTheFollowerHasReaders(boolean hasReaders, int messages)
+      throws IOException {
+    follower.hasReaders = hasReaders;
+    int sent = 0;
+    for (int write = 0; write < 20; write++) {
+      follower.leaderLast++;
+      sent += deliver();
+      follower.leaderCommit++;
+      sent += deliver();
+      time.advance(Duration.ofMillis(1));
+    }
+    assertThat(sent).isEqualTo(20 * messages);
+  }
+
+  @Test
+  void announcesTheLastCommitToAFollowerWithoutReadersAfterAShortDelay() throws IOException {
+    follower.hasReaders = false;
+    follower.leaderLast = 0;
+    deliver();
+    follower.leaderCommit = 0;
+    assertThat(replicator.trySend()).as("the waiting thread must wake earlier").isFalse();
+    assertThat(deliver()).isZero();
+    assertThat(replicator.untilNext()).isEqualTo(LogReplicator.ANNOUNCE_DELAY);
+    assertThat(replicator.trySend()).isTrue();
+
+    time.advance(LogReplicator.ANNOUNCE_DELAY);
+    assertThat(deliver()).isEqualTo(1);
+    assertThat(follower.isUpToDate()).isTrue();
+    assertThat(replicator.untilNext()).isGreaterThan(LogReplicator.ANNOUNCE_DELAY);
+  }
+
+  /// Sends what is due, lets the follower answer, and returns the number of requests.
+  private int deliver() throws IOException {
+    int count = 0;
+    for (replicator.send(); !follower.sent.isEmpty(); replicator.send()) {
+      replicator.completed(follower.accept(follower.sent.removeFirst()));
+      count++;
+    }
+    return count;
   }
 
   @Test
@@ -124,6 +170,7 @@ class LogReplicatorTest {
   void replicatesEveryEntryAndTheCommitIndexDespiteFaults(Gen gen) throws IOException {
     for (int step = 0; step < 20 * gen.size(); step++) {
       follower.appendToLeader(gen.below(4));
+      follower.hasReaders ^= gen.onceIn(10);
       if (gen.onceIn(50)) {
         follower.truncateLeader(gen.below(10));
       }

@@ -19,6 +19,7 @@ final class SimulatedFollower implements LogReplicator.Follower {
   private static final int ENTRIES_PER_REQUEST = 3;
 
   private final VirtualTime time;
+  private final Readers readers;
   final List<InTransit> sent = new ArrayList<>();
 
   /// First, last and last committed entry of the leader.
@@ -39,6 +40,7 @@ final class SimulatedFollower implements LogReplicator.Follower {
   private long knownCommit = -1;
   private long heartbeatAtNanos;
 
+  boolean hasReaders = true;
   int snapshots;
   long laterTerm;
 
@@ -46,6 +48,8 @@ final class SimulatedFollower implements LogReplicator.Follower {
 
   SimulatedFollower(VirtualTime time) {
     this.time = time;
+    readers = new Readers(time);
+    readers.setTest(() -> hasReaders);
   }
 
   void heartbeatSent() {
@@ -92,7 +96,8 @@ final class SimulatedFollower implements LogReplicator.Follower {
             .setTerm(result == AppendResult.NOT_LEADER ? LATER_TERM : 1)
             .setNextIndex(last + 1)
             .build();
-    return new LogReplicator.SentRequest(transit.request(), transit.generation(), reply, null);
+    return new LogReplicator.SentRequest(
+        transit.request(), transit.generation(), readers.report(reply), null);
   }
 
   LogReplicator.SentRequest lose(InTransit transit) {

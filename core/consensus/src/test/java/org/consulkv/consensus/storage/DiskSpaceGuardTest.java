@@ -68,6 +68,20 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  void measuresForAnEntryUnlessItHasJustFoundAmpleSpace() {
+    var free = new AtomicLong(3L << 30);
+    var guard = new DiskSpaceGuard(directory, free::get, Long.MAX_VALUE / 2);
+    guard.reserveEntry(1);
+    free.set(DiskSpaceGuard.RESERVED_BYTES + 10);
+
+    guard.reserveEntry(1L << 30);
+    assertThatThrownBy(() -> guard.reserveEntry(3L << 29)).isInstanceOf(LogException.class);
+    guard.reserveEntry(10);
+    free.set(0);
+    assertThatThrownBy(() -> guard.reserveEntry(1)).isInstanceOf(LogException.class);
+  }
+
+  @Test
   void reportsAFullDiskWhenTheLogIsOpened() {
     server.with(new DiskSpaceGuard(directory, () -> 1000));
     assertThatThrownBy(server::open)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException;
@@ -36,9 +37,31 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   private Supplier<CompletableFuture<Void>> catchUp = () -> CompletableFuture.completedFuture(null);
   private @Nullable Bytes overtaking;
   private @Nullable CompletableFuture<?> held;
+  private volatile BooleanSupplier readers = () -> true;
+  private volatile CompletableFuture<Void> deferred = NOTHING_DEFERRED;
 
   public DirectLog(StateMachine<R> machine) {
     this.machine = machine;
+  }
+
+  @Override
+  public void setReaders(BooleanSupplier hasReaders) {
+    readers = hasReaders;
+  }
+
+  public boolean hasReaders() {
+    return readers.getAsBoolean();
+  }
+
+  /// Acts like a follower that has put off entries, until the result is completed.
+  public CompletableFuture<Void> defer() {
+    deferred = new CompletableFuture<>();
+    return deferred;
+  }
+
+  @Override
+  public CompletableFuture<Void> deferredApplied() {
+    return deferred;
   }
 
   /// Gains or loses leadership and notifies the listeners.

@@ -255,6 +255,11 @@ public final class BlockingQueries {
     return (int) parked.usedBytes();
   }
 
+  /// Whether another caller than this agent waits.
+  public boolean hasWaitingClients() {
+    return parked.usedBytes() > parked.usedBytes(CallerId.SYSTEM);
+  }
+
   /// Number of different queries that have waiters, or pause.
   public int groups() {
     return groups.size();

@@ -114,6 +114,9 @@ public final class Gateway {
   /// The first step. Calls exactly one of the admission's callbacks.
   public void admit(Envelope envelope, Admission admission) {
     CallerId address = envelope.credentials().address();
+    if (engine != null && !address.equals(CallerId.SYSTEM)) {
+      engine.reads().activity().recordRequest();
+    }
     if (engine != null && admission.placement() == Placement.LEADER) {
       var _ = envelope.ticket().sentAt(engine.clock().nanos() - admission.age().toNanos());
     }
@@ -249,6 +252,7 @@ public final class Gateway {
   /// caller, a front end may reuse a response that it has cached for the same state.
   public @Nullable Caller immediateCaller(String secret, QueryOptions options) {
     ReadBarrier reads = engine().reads();
+    reads.activity().recordRequest();
     try {
       return !reads.needsOtherServer()
               && reads.permitsStale(options)

@@ -42,6 +42,10 @@ public final class BarrierWait {
     this.limit = limit;
   }
 
+  Clock clock() {
+    return clock;
+  }
+
   /// Returns a copy that does not retry while the condition is true. Both share the limit of
   /// waiting calls.
   BarrierWait unless(BooleanSupplier skipWaiting) {

@@ -73,12 +73,18 @@ public final class ReadBarrier implements ReplicaStatus {
   private final BarrierWait electionWait;
 
   private final AtomicLong relayedIndex = new AtomicLong();
+  private final ClientActivity activity;
 
   public ReadBarrier(ReplicatedLog<Outcome> log, Store store, BarrierWait leaderWait) {
     this.log = log;
     this.store = store;
     this.leaderWait = leaderWait;
     electionWait = leaderWait.unless(() -> contact().isLeaderless());
+    activity = new ClientActivity(leaderWait.clock());
+  }
+
+  public ClientActivity activity() {
+    return activity;
   }
 
   /// Completes when [#snapshot] satisfies the consistency mode. If `isDone` is true, the caller can
@@ -117,7 +123,7 @@ public final class ReadBarrier implements ReplicaStatus {
         return CompletableFuture.completedFuture(Freshness.LEADERLESS);
       }
       if (isStale) {
-        return isBehind ? CompletableFuture.completedFuture(fromOlderState(options)) : STALE;
+        return isBehind ? CompletableFuture.completedFuture(fromOlderState(options)) : stale();
       }
     }
     CompletableFuture<Void> confirmed =
@@ -140,6 +146,12 @@ public final class ReadBarrier implements ReplicaStatus {
       }
       throw LogErrors.translate(failure);
     });
+  }
+
+  /// The first reader of a follower must not miss what that has put off while it had none.
+  private CompletableFuture<Freshness> stale() {
+    CompletableFuture<Void> applied = log.deferredApplied();
+    return applied.isDone() ? STALE : applied.thenApply(_ -> Freshness.STALE);
   }
 
   /// A blocking query does not go back, and may be answered long after the leader has returned.
@@ -182,7 +194,7 @@ public final class ReadBarrier implements ReplicaStatus {
   /// Whether the query of a client of this server accepts a stale answer, and the present state is
   /// recent enough for it, so that the leader need not be asked.
   public boolean permitsStale(QueryOptions options) {
-    return isRecentEnough(options) && index() >= relayedIndex();
+    return isRecentEnough(options) && index() >= relayedIndex() && log.deferredApplied().isDone();
   }
 
   private boolean isRecentEnough(QueryOptions options) {

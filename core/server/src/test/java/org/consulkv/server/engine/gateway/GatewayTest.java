@@ -434,6 +434,36 @@ class GatewayTest {
   }
 
   @Test
+  void aStaleReadWaitsForWhatAFollowerHasPutOff() {
+    node.log.lead(false);
+    CompletableFuture<Void> deferred = node.log.defer();
+
+    var read = gateway.read(forwardable(""), new KvReads.Entries(Key.of("")), QueryOptions.STALE);
+    assertThat(read).isNotDone();
+    assertThat(gateway.immediateCaller("", QueryOptions.STALE)).isNull();
+    deferred.complete(null);
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  void theLogLearnsOfRecentAndOfWaitingClients() {
+    var keys = new KvReads.Entries(Key.of(""));
+    var waiting = QueryOptions.STALE.blocking(node.store.snapshot().index() + 1, TIMEOUT);
+    assertThat(gateway.read(Envelope.ofSystem(), keys, waiting)).isNotDone();
+    assertThat(node.log.hasReaders()).as("only the agent itself").isFalse();
+
+    Envelope client = Envelope.of("", CallerId.ofAddress("10.0.0.1"), Runnable::run);
+    assertThat(gateway.read(client, keys, QueryOptions.STALE)).isCompleted();
+    assertThat(node.log.hasReaders()).isTrue();
+    node.time.advance(Duration.ofSeconds(11));
+    assertThat(node.log.hasReaders()).isFalse();
+
+    assertThat(gateway.read(client, keys, waiting)).isNotDone();
+    node.time.advance(Duration.ofSeconds(11));
+    assertThat(node.log.hasReaders()).isTrue();
+  }
+
+  @Test
   void redirectsToAKnownDatacenterBeforeItValidates() {
     var known = route(forwardable("dc2"), new Touch("", false));
     var unknown = gateway.execute(forwardable("dc3"), new Touch("a", false));
