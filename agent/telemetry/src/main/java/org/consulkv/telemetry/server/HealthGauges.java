@@ -11,14 +11,14 @@ import org.consulkv.state.health.HealthCensus;
 import org.consulkv.state.health.HealthCounts;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
-import org.consulkv.state.outage.Outages;
+import org.consulkv.state.outage.OutageCache;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics.GaugeValues;
 
 /// Reports a [HealthCensus] as gauges. Zeros are reported too, because StatsD keeps the last value
 /// of a gauge that disappears.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 final class HealthGauges {
   /// Each has six series.
   static final int MAX_SERVICES = 500;
@@ -26,9 +26,7 @@ final class HealthGauges {
   private static final int NAME_CHARS = 256;
 
   private final HealthCensus census;
-  private List<Outage> outages = List.of();
-  private long outagesIndex = -1;
-  private long outagesSecond;
+  private final OutageCache outages = new OutageCache();
 
   /// The input of the gauges.
   record Counts(HealthCensus.Catalog catalog, HealthCounts keys, List<Outage> outages) {}
@@ -37,16 +35,11 @@ final class HealthGauges {
     census = new HealthCensus(digests, MAX_SERVICES);
   }
 
-  /// Replays the activity log for the outages only after a write, or in a new second, because they
-  /// also end with time.
-  synchronized Counts count(Snapshot state, long nowMillis) {
-    long index = state.lastExact().index();
-    if (index != outagesIndex || nowMillis / 1000 != outagesSecond) {
-      outages = Outages.of(state, nowMillis).present();
-      outagesIndex = index;
-      outagesSecond = nowMillis / 1000;
-    }
-    return new Counts(census.catalog(state, nowMillis), census.keys(state, nowMillis), outages);
+  Counts count(Snapshot state, long nowMillis) {
+    return new Counts(
+        census.catalog(state, nowMillis),
+        census.keys(state, nowMillis),
+        outages.present(state, nowMillis));
   }
 
   static void report(Counts counts, GaugeValues out) {

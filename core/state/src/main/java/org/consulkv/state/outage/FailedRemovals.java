@@ -57,6 +57,14 @@ final class FailedRemovals {
     this.state = state;
   }
 
+  /// Whether a row can start an outage. A log without such rows needs no replay.
+  static boolean isRemoval(Activity row) {
+    Transition change = row.transition();
+    Subject.Kind kind = change.subject().kind();
+    return (kind == Subject.Kind.INSTANCE && change.to().equals(Transition.DEREGISTERED))
+        || (kind == Subject.Kind.KEY && change.to().equals(Transition.REMOVED));
+  }
+
   /// Call it in the order of the ids.
   void add(Activity row) {
     if (!justRemoved.isEmpty() && justRemoved.getFirst().index() != row.index()) {

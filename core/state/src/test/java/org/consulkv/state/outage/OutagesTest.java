@@ -126,6 +126,7 @@ class OutagesTest {
 
   private void run(int version, String steps) throws IOException {
     driver.apply(new Command.RaiseVersion(version));
+    var cache = new OutageCache();
     String done = "version " + version + ":";
     for (String step : steps.split(" ", -1)) {
       done += " " + step;
@@ -138,6 +139,9 @@ class OutagesTest {
                 .isEqualTo(step);
         default -> change(step);
       }
+      assertThat(cache.present(driver.store.snapshot(), 0))
+          .as(done)
+          .isEqualTo(Outages.of(driver.store.snapshot(), 0).present());
     }
   }
 
