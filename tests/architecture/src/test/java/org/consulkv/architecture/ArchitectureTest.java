@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.net.AddressFormat;
+import org.consulkv.net.Ascii;
 import org.junit.jupiter.api.Test;
 
 /// Dependencies that the poms of the modules cannot forbid.
@@ -40,25 +42,26 @@ class ArchitectureTest {
         .that()
         .resideInAPackage("org.consulkv.state..")
         .should()
-        .onlyDependOnClassesThat()
-        .resideInAnyPackage(
-            "org.consulkv.state..",
-            "org.consulkv.ports..",
-            "org.consulkv.base.binary",
-            "org.consulkv.base.check",
-            "org.consulkv.base.collection",
-            "org.consulkv.base.digest",
-            "org.consulkv.base.text..",
-            "java.lang..",
-            "java.util..",
-            "java.io",
-            "java.nio",
-            "java.nio.charset",
-            "java.time",
-            "java.math",
-            "com.google.protobuf",
-            "com.google.errorprone.annotations..",
-            "org.jspecify.annotations")
+        .onlyDependOnClassesThat(
+            JavaClass.Predicates.resideInAnyPackage(
+                    "org.consulkv.state..",
+                    "org.consulkv.ports..",
+                    "org.consulkv.base.binary",
+                    "org.consulkv.base.check",
+                    "org.consulkv.base.collection",
+                    "org.consulkv.base.digest",
+                    "org.consulkv.base.text..",
+                    "java.lang..",
+                    "java.util..",
+                    "java.io",
+                    "java.nio",
+                    "java.nio.charset",
+                    "java.time",
+                    "java.math",
+                    "com.google.protobuf",
+                    "com.google.errorprone.annotations..",
+                    "org.jspecify.annotations")
+                .or(JavaClass.Predicates.belongToAnyOf(Ascii.class, AddressFormat.class)))
         .check(CLASSES);
   }
 
@@ -198,7 +201,7 @@ class ArchitectureTest {
             + "|CompletionInstall|Draft|RaftRecover|StartupCacheTraining|MachineName|NativeProcess"
             + "|MigrateFollow|ProcessMark|DirectoryStore)"
             + "|gossip\\.net\\.SnapshotFile|demo\\.Supervisor"
-            + "|client\\.(AgentTls|Credentials|ServiceInstance|StateDirectory)";
+            + "|client\\.(AgentTls|TokenSource|ServiceInstance|StateDirectory)";
     onlyUsedBy(
         "java\\.nio\\.file\\.Files\\.(readString|readAllLines|lines|newBufferedReader)\\(.*"
             + "|java\\.(io\\.(File|InputStream)Reader|util\\.Scanner)\\.<init>.*",
@@ -239,11 +242,12 @@ class ArchitectureTest {
   void keepsTheBaseFreeOfEverythingButTheJdk() {
     classes()
         .that()
-        .resideInAPackage("org.consulkv.base..")
+        .resideInAnyPackage("org.consulkv.base..", "org.consulkv.net")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "org.consulkv.base..",
+            "org.consulkv.net",
             "java..",
             "javax..",
             "org.snakeyaml.engine.v2.api",

@@ -5,42 +5,25 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.net.Ascii;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.health.HealthCensus;
 import org.consulkv.state.health.HealthCounts;
 import org.consulkv.state.outage.FairSelection;
 import org.consulkv.state.outage.Outage;
-import org.consulkv.state.outage.OutageCache;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics.GaugeValues;
 
 /// Reports a [HealthCensus] as gauges. Zeros are reported too, because StatsD keeps the last value
 /// of a gauge that disappears.
-///
-/// Threading: thread-safe.
 final class HealthGauges {
   /// Each has six series.
   static final int MAX_SERVICES = 500;
 
   private static final int NAME_CHARS = 256;
 
-  private final HealthCensus census;
-  private final OutageCache outages = new OutageCache();
-
   /// The input of the gauges.
   record Counts(HealthCensus.Catalog catalog, HealthCounts keys, List<Outage> outages) {}
 
-  HealthGauges(CatalogDigests digests) {
-    census = new HealthCensus(digests, MAX_SERVICES);
-  }
-
-  Counts count(Snapshot state, long nowMillis) {
-    return new Counts(
-        census.catalog(state, nowMillis),
-        census.keys(state, nowMillis),
-        outages.present(state, nowMillis));
-  }
+  private HealthGauges() {}
 
   static void report(Counts counts, GaugeValues out) {
     HealthCensus.Catalog catalog = counts.catalog();

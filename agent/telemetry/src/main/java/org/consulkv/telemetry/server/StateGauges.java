@@ -16,6 +16,8 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.health.HealthCensus;
+import org.consulkv.state.outage.OutageCache;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -73,11 +75,12 @@ public final class StateGauges {
         () -> usage.get().billableServiceInstances(),
         datacenter);
     gauges.add(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
-    var health = new HealthGauges(digests);
+    var census = new HealthCensus(digests, HealthGauges.MAX_SERVICES);
+    var outages = new OutageCache();
     metrics.gauges(
         () ->
             gauges.replica.hasValidState()
-                ? Optional.of(health.count(state.get(), clock.now().toEpochMilli()))
+                ? Optional.of(countHealth(census, outages, state.get(), clock.now().toEpochMilli()))
                 : Optional.<HealthGauges.Counts>empty(),
         (counts, out) -> counts.ifPresent(it -> HealthGauges.report(it, out)));
     for (String kind : MESH_KINDS) {
@@ -120,5 +123,13 @@ public final class StateGauges {
         return last;
       }
     };
+  }
+
+  private static HealthGauges.Counts countHealth(
+      HealthCensus census, OutageCache outages, Snapshot state, long nowMillis) {
+    return new HealthGauges.Counts(
+        census.catalog(state, nowMillis),
+        census.keys(state, nowMillis),
+        outages.present(state, nowMillis));
   }
 }

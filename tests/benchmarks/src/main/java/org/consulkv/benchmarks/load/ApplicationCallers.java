@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// The callers of the [ApplicationTable], and their clusters.
@@ -70,10 +71,10 @@ final class ApplicationCallers implements AutoCloseable {
             Requests.putOnce(
                 "/v1/catalog/register",
                 """
-                {"Node": "node-%d", "Address": "127.0.0.1", "Service": {"Service": "bench", "Port": 8080},
+                {"Node": "node-NUMBER", "Address": "127.0.0.1", "Service": {"Service": "bench", "Port": 8080},
                  "Check": {"Name": "bench", "ServiceID": "bench", "Status": "passing"}}
                 """
-                    .formatted(i)));
+                    .replace("NUMBER", Integer.toString(i))));
       }
     }
   }
@@ -93,8 +94,11 @@ final class ApplicationCallers implements AutoCloseable {
       auth(
           client,
           "role/grant",
-          "{'name':'bench','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}"
-              .formatted(Requests.base64("bench/"), Requests.base64("bench0")));
+          String.format(
+              Locale.ROOT,
+              "{'name':'bench','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}",
+              Requests.base64("bench/"),
+              Requests.base64("bench0")));
       auth(client, "enable", "{}");
     }
   }
