@@ -26,7 +26,7 @@ record CatalogWatch(List<Watch> queries) implements Watch {
     }
   }
 
-  /// @param target completes a path with the datacenter
+  /// @param scoped adds the datacenter to a read
   static Watch start(Reads reads, UnaryOperator<Request> scoped, Runnable listener) {
     Reads unsaved = reads.withoutState();
     List<Watch> queries = new ArrayList<>();

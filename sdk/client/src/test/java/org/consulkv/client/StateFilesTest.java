@@ -33,7 +33,7 @@ class StateFilesTest {
   @BeforeEach
   void start(@TempDir Path temporary) throws IOException {
     directory = temporary;
-    failing = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    failing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     failing.createContext(
         "/",
         exchange -> {

@@ -19,7 +19,7 @@ import org.consulkv.client.ConsulException.Kind;
 import org.consulkv.client.ScriptedPeer.Reaction;
 import org.consulkv.embedded.EmbeddedAgent;
 import org.consulkv.testkit.machine.Await;
-import org.consulkv.testkit.tier.IntegrationTier;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,7 +180,7 @@ class TransportTest {
   }
 
   @Test
-  @IntegrationTier
+  @ProcessTier
   void callsAndWatchesThroughAUnixSocket(@TempDir Path directory) throws Exception {
     String address = "unix://" + directory.resolve("api.sock");
     String config = "addresses { http = \"127.0.0.1 %s\" }".formatted(address);

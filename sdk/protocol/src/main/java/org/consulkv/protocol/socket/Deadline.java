@@ -76,6 +76,7 @@ final class Deadline {
     return hasExpired && limit != null ? new TimedOut(limit, error) : error;
   }
 
+  @SuppressWarnings("DiscardedLoopFuture") // neither setting a timer nor an abort throws
   private void setTimer() {
     cancel();
     var next = new CompletableFuture<Boolean>();
