@@ -96,7 +96,7 @@ public final class RatisPeers {
     return new LogStatus(
         division.getId().toString(),
         role(info.getCurrentRole()),
-        Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString),
+        leader(division),
         peers(division.getRaftConf()),
         division.getRaftConf().getLogEntryIndex() + 1,
         info.getCurrentTerm(),
@@ -151,5 +151,13 @@ public final class RatisPeers {
       case LISTENER -> Role.LISTENER;
       case FOLLOWER, UNRECOGNIZED -> Role.FOLLOWER;
     };
+  }
+
+  /// The leader's id. A leader that steps down notifies its listeners before Ratis forgets that id.
+  public static Optional<String> leader(RaftServer.Division division) {
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    return leader == null || (leader.equals(division.getId()) && !division.getInfo().isLeader())
+        ? Optional.empty()
+        : Optional.of(leader.toString());
   }
 }

@@ -216,7 +216,7 @@ public final class RatisNode<R> implements EarlyElection.Voter {
 
   @Override
   public Optional<String> leader() {
-    return Optional.ofNullable(division.getInfo().getLeaderId()).map(RaftPeerId::toString);
+    return RatisPeers.leader(division);
   }
 
   public Duration lastContact() {
