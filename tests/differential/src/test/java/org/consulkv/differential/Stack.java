@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.consulkv.client.ConsulClient;
+import org.consulkv.net.HostPort;
 import org.consulkv.protocol.http.Transport;
 import org.consulkv.spring.ConsulInstances;
 
@@ -54,6 +55,7 @@ final class Stack {
       classPath.add(locationOf(ConsulInstances.class));
       classPath.add(locationOf(ConsulClient.class));
       classPath.add(locationOf(Transport.class));
+      classPath.add(locationOf(HostPort.class));
     }
     String jars = Files.readString(Path.of("application", "target", "classpath")).strip();
     for (String jar : jars.split(File.pathSeparator, -1)) {
