@@ -16,7 +16,7 @@ public final class MigrateCommands implements CommandExtension {
 
   @Override
   public Command create(String name, AgentRuntime agent) {
-    return name.equals("migrate follow") ? new MigrateFollow() : new MigrateSwitch();
+    return name.equals("migrate follow") ? MigrateFollow.create() : MigrateSwitch.create();
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -39,8 +40,13 @@ final class MigrateFollow extends ClientCommand {
   private final Flag switchNow =
       flags.toggle("switch", "Switches at once instead of reading standard input");
 
-  MigrateFollow() {
+  private MigrateFollow() {
     super(RequestScope.AGENT, "Error migrating");
+  }
+
+  /// Returns the supertype, so that verifying the command table does not load this class.
+  static Command create() {
+    return new MigrateFollow();
   }
 
   @Override

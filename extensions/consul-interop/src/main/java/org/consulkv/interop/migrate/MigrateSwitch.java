@@ -10,6 +10,7 @@ import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Token;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -38,8 +39,13 @@ final class MigrateSwitch extends ClientCommand {
   private final Flag timeout =
       flags.duration("timeout", "5m", "Timeout for each request and each wait");
 
-  MigrateSwitch() {
+  private MigrateSwitch() {
     super(RequestScope.AGENT, "Error switching");
+  }
+
+  /// Returns the supertype, so that verifying the command table does not load this class.
+  static Command create() {
+    return new MigrateSwitch();
   }
 
   @Override
