@@ -76,19 +76,27 @@ final class Deadline {
     return hasExpired && limit != null ? new TimedOut(limit, error) : error;
   }
 
-  @SuppressWarnings("DiscardedLoopFuture") // neither setting a timer nor an abort throws
   private void setTimer() {
     cancel();
     var next = new CompletableFuture<Boolean>();
     timer = next;
     timerNanos = endNanos;
-    var _ =
+    CompletableFuture<Void> fired =
         next.thenAccept(isDue -> {
           if (isDue) {
             fire();
           }
         });
+    var _ = fired.whenComplete((_, error) -> report(error));
     var _ = next.completeOnTimeout(true, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  /// Nobody waits for a timer, so its exception goes where that of a thread would.
+  private static void report(@Nullable Throwable error) {
+    if (error != null) {
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
+    }
   }
 
   private synchronized void fire() {
