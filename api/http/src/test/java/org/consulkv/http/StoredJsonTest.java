@@ -58,6 +58,7 @@ import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.PreparedQuery;
@@ -86,6 +87,7 @@ class StoredJsonTest {
           ExpiryTables.CLOCK,
           FenceOffset.TABLE,
           RolloutSecret.TABLE,
+          RevokedLock.TABLE,
           Gap.TABLE,
           HistoryTables.STATUS,
           KvTable.REAPED,

@@ -11,8 +11,8 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.net.MachineName;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.net.MachineName;
 
 /// The TCP port of an instance.
 ///

@@ -219,6 +219,16 @@ public final class RatisLog<R> implements DurableLog<R> {
   }
 
   @Override
+  public void proposeTogether(Runnable proposals) {
+    var _ = batcher.pause();
+    try {
+      proposals.run();
+    } finally {
+      batcher.resume();
+    }
+  }
+
+  @Override
   public CompletableFuture<Void> readBarrier() {
     // A sole voter has applied everything that was acknowledged.
     CompletableFuture<Void> barrier = supervisor.isSoleVoter() ? DONE : readIndex.barrier();

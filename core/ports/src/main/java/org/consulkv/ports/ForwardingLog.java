@@ -20,6 +20,11 @@ public abstract class ForwardingLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public void proposeTogether(Runnable proposals) {
+    log.proposeTogether(proposals);
+  }
+
+  @Override
   public long appliedIndex() {
     return log.appliedIndex();
   }

@@ -20,6 +20,12 @@ public interface ReplicatedLog<R> extends AutoCloseable {
   /// the command can still be applied later.
   CompletableFuture<R> propose(Bytes command);
 
+  /// Runs calls of [#propose] so that their commands share an entry if they fit, and thus one
+  /// commit. They must not block.
+  default void proposeTogether(Runnable proposals) {
+    proposals.run();
+  }
+
   /// A barrier for linearizable reads: when it completes, the local state contains everything that
   /// was acknowledged to any client before the call. It is already complete if no other server has
   /// to be asked. Fails with a [LogException] if there is no leader.

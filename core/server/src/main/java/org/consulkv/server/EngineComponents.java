@@ -119,6 +119,7 @@ final class EngineComponents implements AutoCloseable {
     loadSampling.startAfter(CallerLoad.INTERVAL);
     capabilities
         .provide(StateUpgrade.class, upgrade)
+        .provide(BlockingQueries.class, blockingQueries)
         .provide(CallerLoad.class, load)
         .provide(ViewHistory.class, new ViewHistory(MemoryPlan.PROCESS::viewHistoryBytes));
   }

@@ -12,6 +12,7 @@ import org.consulkv.server.keyvalue.keycheck.CriticalKeyReaper;
 import org.consulkv.server.keyvalue.keycheck.SilentAgents;
 import org.consulkv.server.keyvalue.kv.KvMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
+import org.consulkv.server.keyvalue.kv.LockQueues;
 import org.consulkv.server.keyvalue.kv.SyncProposer;
 import org.consulkv.server.keyvalue.kv.TombstoneReaper;
 import org.consulkv.server.keyvalue.kv.TombstoneRemoval;
@@ -25,6 +26,7 @@ import org.consulkv.state.store.Store;
 /// Threading: thread-safe.
 final class KeyValueComponents {
   final Sessions sessions;
+  final LockQueues lockQueues;
   final EndedSessions endedSessions;
   final TombstoneReaper reaper;
   final CriticalKeyReaper keyReaper;
@@ -55,7 +57,16 @@ final class KeyValueComponents {
             random,
             config.sessionTtlMin(),
             context.observer());
-    endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
+    lockQueues =
+        new LockQueues(
+            store::snapshot, lockDelays, dependencies.log()::proposeTogether, clock, timers);
+    endedSessions =
+        new EndedSessions(
+            id -> {
+              sessions.ended(id);
+              lockQueues.sessionEnded(id);
+            },
+            lockDelays::start);
     reaper =
         new TombstoneReaper(
             clock,
@@ -78,6 +89,7 @@ final class KeyValueComponents {
     capabilities
         .provide(Backups.class, backups)
         .provide(LockDelays.class, lockDelays)
+        .provide(LockQueues.class, lockQueues)
         .provide(Transactions.class, transactions)
         .provide(Sessions.class, sessions)
         .provide(SilentAgents.class, silentAgents)

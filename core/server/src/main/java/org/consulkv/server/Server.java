@@ -115,6 +115,7 @@ public final class Server implements AutoCloseable {
         .add("forwarder_monitor", cluster.forwarders::start, cluster.forwarders::stop)
         .addTimed("renewal_grace", cluster.grace::start, cluster.grace::stop)
         .addTimed("session_sweep", keyValue.sessions::start, keyValue.sessions::stop)
+        .add("lock_queues", () -> {}, keyValue.lockQueues::stop)
         .add("kv_maintenance", keyValue.maintenance::start, keyValue.maintenance::stop)
         .addTimed("key_check_maintenance", keyValue.keyReaper::start, keyValue.keyReaper::stop)
         .addTimed("silent_agents", keyValue.silentAgents::start, keyValue.silentAgents::stop)

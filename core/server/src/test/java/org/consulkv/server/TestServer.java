@@ -33,7 +33,7 @@ public final class TestServer {
   public final Server server;
 
   public TestServer() {
-    this(1, Duration.ofSeconds(10));
+    this(1, Duration.ZERO);
   }
 
   public TestServer(long seed, Duration sessionTtlMin) {

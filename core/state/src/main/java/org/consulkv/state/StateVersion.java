@@ -100,6 +100,10 @@ public final class StateVersion {
   /// changes only what the leader accepts. Since 3.0.0.
   public static final int SPOOLED_RESTORES = 6;
 
+  /// Sessions can be self-fencing, a holder can report that it has stopped, and an acquisition can
+  /// keep the value. Since 3.0.0.
+  public static final int FAIR_LOCKS = 6;
+
   /// The latest version of the previous release, which is the oldest that can run in one cluster
   /// with this one. It is assumed for a server that has not announced its own. Earlier versions
   /// only load: their logs are replayed, and the leader raises them to this one.

@@ -39,11 +39,13 @@ import org.jspecify.annotations.Nullable;
 public final class ConsulClient implements AutoCloseable {
 
   private final Reads reads;
+  private final PreparedSessions sessions;
 
   private ConsulClient(Agents transport, Background background, @Nullable StateDirectory state) {
     var watches = new Watches(background);
     reads =
         new Reads(transport, background, Consistency.DEFAULT, state, new AtomicBoolean(), watches);
+    sessions = new PreparedSessions(reads);
   }
 
   /// Returns a client for an address such as `http://127.0.0.1:8500`. It does not block, and
@@ -103,7 +105,7 @@ public final class ConsulClient implements AutoCloseable {
   /// Returns locks, semaphores and leader election, with a TTL and a lock delay of 15 seconds. Does
   /// not block.
   public Locks locks() {
-    return new Locks(reads.withoutState(), Locks.Settings.DEFAULT);
+    return new Locks(reads.withoutState(), sessions, Locks.Settings.DEFAULT);
   }
 
   /// Returns service registration and discovery. Does not block.

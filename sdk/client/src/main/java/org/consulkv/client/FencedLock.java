@@ -26,6 +26,9 @@ import org.consulkv.protocol.retry.Retries;
 public final class FencedLock implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
+  /// A lock that is held for less needs no renewal and no watch.
+  private static final Duration UNWATCHED = Duration.ofMillis(50);
+
   private final Contender contender;
   private final ClientClock clock;
   private final long fence;
@@ -100,6 +103,7 @@ public final class FencedLock implements AutoCloseable {
   private void monitor(Background.Task task) {
     try {
       boolean held = true;
+      task.pause(contender.limit(UNWATCHED));
       while (held && task.isRunning()) {
         try {
           held = contender.keep();

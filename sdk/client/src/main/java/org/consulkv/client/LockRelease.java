@@ -11,14 +11,19 @@ import org.consulkv.protocol.lock.Contender;
 import org.consulkv.protocol.retry.Retries;
 
 /// Ends a contender in a job, which continues during an outage.
-record LockRelease(Agents agents, Background background, Contender contender, Duration ttl) {
+record LockRelease(
+    Agents agents,
+    Background background,
+    PreparedSessions prepared,
+    Contender contender,
+    Duration ttl) {
   /// A session outlives its TTL while there is no leader, because a new leader restarts it.
   private static final Duration BEYOND_TTL = Duration.ofMinutes(10);
 
   /// Releases the lock and destroys the session. Waits up to the client's timeout for that.
   ///
-  /// @param awaitsAgent false to stop waiting at the first failure
-  void run(boolean awaitsAgent) {
+  /// @param wasHeld false to stop waiting at the first failure, and to prepare no further session
+  void run(boolean wasHeld) {
     if (contender.session().id().isEmpty()) {
       return;
     }
@@ -26,7 +31,7 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
     background.run(
         "release",
         () -> {
-          background.cleanUp(() -> keepEnding(awaitsAgent ? () -> {} : settled::countDown));
+          background.cleanUp(() -> keepEnding(wasHeld, settled));
           settled.countDown();
         });
     try {
@@ -37,13 +42,14 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
     }
   }
 
-  private void keepEnding(Runnable onFailure) {
+  private void keepEnding(boolean wasHeld, CountDownLatch settled) {
     long startNanos = System.nanoTime();
     Transport vital = agents.vital();
     Retries.Backoff backoff = Locks.backoff(vital);
     while (true) {
       try {
-        Retries.during(vital, backoff.isFailing() ? Duration.ZERO : Locks.RETRIES, this::endOnce);
+        Retries.during(
+            vital, backoff.isFailing() ? Duration.ZERO : Locks.RETRIES, () -> endOnce(wasHeld));
         return;
       } catch (ClientError error) {
         ConsulException e = ConsulException.of(error);
@@ -53,14 +59,16 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
         if (backoff.record(e)) {
           background.report(e.explained("still releasing the lock " + contender.key()));
         }
-        onFailure.run();
+        if (!wasHeld) {
+          settled.countDown();
+        }
         Locks.pause(agents, backoff.next(error));
       }
     }
   }
 
-  /// Releases the lock first, because destroying its session would start the lock delay.
-  private boolean endOnce() {
+  /// Releases the lock first, because destroying an ordinary session would start the lock delay.
+  private boolean endOnce(boolean wasHeld) {
     try {
       contender.release();
     } catch (RuntimeException e) {
@@ -69,7 +77,11 @@ record LockRelease(Agents agents, Background background, Contender contender, Du
       }
       throw e;
     }
-    contender.session().destroy();
+    if (wasHeld) {
+      prepared.replace(contender.session());
+    } else {
+      contender.session().destroy();
+    }
     return true;
   }
 }

@@ -2,10 +2,12 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Durations;
@@ -17,9 +19,11 @@ import org.consulkv.protocol.lock.LockSettings;
 import org.consulkv.protocol.lock.Mutex;
 import org.consulkv.protocol.lock.Permit;
 import org.consulkv.protocol.retry.Retries;
+import org.jspecify.annotations.Nullable;
 
-/// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
-/// not belong to a thread.
+/// Distributed locks, semaphores and leader election. Locks are not reentrant, and do not belong to
+/// a thread. Waiters get a lock in the order of their arrival, unless the servers are Consul's or
+/// have not finalized the upgrade to 3.0. Semaphores have no order.
 ///
 /// ```java
 /// Optional<FencedLock> acquired = consul.locks().tryAcquire("report/lock", Duration.ofMinutes(1));
@@ -39,11 +43,12 @@ public final class Locks {
   private final Reads reads;
   private final Agents transport;
   private final Background background;
+  private final PreparedSessions prepared;
   private final Settings settings;
 
-  record Settings(Duration ttl, Duration lockDelay, String value) {
-    static final Settings DEFAULT =
-        new Settings(Duration.ofSeconds(15), Duration.ofSeconds(15), "");
+  /// @param lockDelay null unless the user has set one
+  record Settings(Duration ttl, @Nullable Duration lockDelay, Duration stopTime, String value) {
+    static final Settings DEFAULT = new Settings(Duration.ofSeconds(15), null, Duration.ZERO, "");
   }
 
   /// The holder of a lock.
@@ -64,46 +69,67 @@ public final class Locks {
     void revoked();
   }
 
-  Locks(Reads reads, Settings settings) {
+  Locks(Reads reads, PreparedSessions prepared, Settings settings) {
+    this.prepared = prepared;
     this.reads = reads;
     this.transport = reads.transport();
     this.background = reads.background();
     this.settings = settings;
   }
 
-  /// Returns a copy whose locks are lost if they cannot be renewed for this time. By default,
-  /// servers require at least 10 seconds.
+  /// Returns a copy whose locks are lost if they cannot be renewed for this time. After a crash,
+  /// the next waiter gets the lock a little later than that. By default, servers require at least 2
+  /// seconds, and 10 for a semaphore.
   ///
   /// Does not block.
   ///
   /// @throws IllegalArgumentException unless it is positive. Acquiring fails if the servers refuse
   ///   it
   public Locks withTtl(Duration ttl) {
-    return new Locks(
-        reads,
-        new Settings(
-            Arguments.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
+    Arguments.requirePositive("ttl", ttl);
+    return with(new Settings(ttl, settings.lockDelay(), settings.stopTime(), settings.value()));
+  }
+
+  /// Returns a copy whose holders have this time to stop their work after a lock [has
+  /// ended][FencedLock#ended], from 0 to 60 seconds. The default is 0. It delays the successor of a
+  /// crashed holder by as much, and no release.
+  ///
+  /// Does not block.
+  ///
+  /// @throws IllegalArgumentException if it is out of that range
+  public Locks withStopTime(Duration time) {
+    requireMinute("stop time", time);
+    return with(new Settings(settings.ttl(), settings.lockDelay(), time, settings.value()));
+  }
+
+  private static void requireMinute(String name, Duration time) {
+    if (time.isNegative() || time.compareTo(Duration.ofMinutes(1)) > 0) {
+      throw new IllegalArgumentException(
+          "the " + name + " must be from 0 to 60 seconds, not " + time);
+    }
+  }
+
+  private Locks with(Settings changed) {
+    return new Locks(reads, prepared, changed);
   }
 
   /// Returns a copy whose locks cannot be acquired for this time after they were lost, from 0 to 60
-  /// seconds. A release has no delay.
+  /// seconds. A release has no delay. By default a fair lock has none, and any other 15 seconds.
   ///
   /// Does not block.
   ///
   /// @throws IllegalArgumentException if it is out of that range
   public Locks withLockDelay(Duration delay) {
-    if (delay.isNegative() || delay.compareTo(Duration.ofMinutes(1)) > 0) {
-      throw new IllegalArgumentException(
-          "the lock delay must be from 0 to 60 seconds, not " + delay);
-    }
-    return new Locks(reads, new Settings(settings.ttl(), delay, settings.value()));
+    requireMinute("lock delay", delay);
+    return with(new Settings(settings.ttl(), delay, settings.stopTime(), settings.value()));
   }
 
   /// Returns a copy that writes this value to the keys that it locks, such as the leader's address.
+  /// Without one, a fair lock keeps the value of its key.
   ///
   /// Does not block.
   public Locks withValue(String value) {
-    return new Locks(reads, new Settings(settings.ttl(), settings.lockDelay(), value));
+    return with(new Settings(settings.ttl(), settings.lockDelay(), settings.stopTime(), value));
   }
 
   /// Returns the value that the current holder wrote; empty if the lock is free.
@@ -174,7 +200,12 @@ public final class Locks {
   public Optional<FencedLock> tryAcquire(String key, Duration wait) throws InterruptedException {
     Kv.validKey(key);
     return tryAcquire(
-        new Mutex(requests(transport), requests(transport.vital()), lockSettings(), key),
+        new Mutex(
+            requests(transport),
+            requests(transport.vital()),
+            lockSettings(),
+            key,
+            prepared.spares()),
         key,
         wait);
   }
@@ -187,11 +218,18 @@ public final class Locks {
   /// safe only if the lock delay covers the rest of the TTL. With several agents, the lock must
   /// outlive the one that created the session.
   private LockSettings lockSettings() {
-    boolean covered = settings.lockDelay().compareTo(settings.ttl()) >= 0;
+    Duration delay =
+        Collections.max(
+            List.of(
+                Objects.requireNonNullElse(settings.lockDelay(), LockSettings.DEFAULT_DELAY),
+                settings.stopTime()));
+    boolean covered = delay.compareTo(settings.ttl().plus(settings.stopTime())) >= 0;
     return new LockSettings(
-        "Java client lock",
+        SessionName.OF_PROCESS,
         settings.ttl(),
-        settings.lockDelay(),
+        delay,
+        settings.lockDelay() != null,
+        settings.stopTime(),
         /* node= */ "",
         covered && !transport.hasSeveralAgents() ? List.of("serfHealth") : List.of(),
         settings.value(),
@@ -200,7 +238,8 @@ public final class Locks {
 
   private Optional<FencedLock> tryAcquire(Contender contender, String key, Duration wait)
       throws InterruptedException {
-    LockRelease release = new LockRelease(transport, background, contender, settings.ttl());
+    LockRelease release =
+        new LockRelease(transport, background, prepared, contender, settings.ttl());
     Optional<FencedLock> lock = Optional.empty();
     try {
       Contender.Attempt last = contend(contender, key, wait.isNegative() ? Duration.ZERO : wait);
@@ -286,11 +325,11 @@ public final class Locks {
       throws InterruptedException {
     long startNanos = System.nanoTime();
     Retries.Backoff backoff = backoff(transport);
-    Supplier<Contender.Attempt> attempts =
-        () -> {
+    Function<Duration, Contender.Attempt> attempts =
+        limit -> {
           Duration retries = backoff.isFailing() ? Duration.ZERO : RETRIES;
           Contender.Attempt attempt =
-              Retries.during(transport, retries, contender::renewAndAttempt);
+              Retries.during(transport, retries, () -> contender.renewAndAttempt(limit));
           backoff.reset();
           return attempt;
         };

@@ -1,15 +1,11 @@
 package org.consulkv.client;
 
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import org.consulkv.net.AddressFormat;
+import org.consulkv.net.MachineName;
 
 /// One instance of a service. To create one, start with [#of]. No method contacts an agent.
 ///
@@ -63,18 +59,9 @@ public record ServiceInstance(
     return new ServiceInstance(name, id, host, port, List.of(), Map.of(), Map.of(), "", "", 1);
   }
 
-  /// Reads the name from the kernel if possible: resolving it may take seconds.
+  /// If it is unknown, any name will do that no other machine has.
   private static String machineName() {
-    try {
-      Path kernel = Path.of("/proc/sys/kernel/hostname");
-      return Files.isReadable(kernel)
-          ? Files.readString(kernel).strip()
-          : InetAddress.getLocalHost().getHostName();
-    } catch (IOException _) {
-      // Any name will do that no other machine has.
-      return Objects.requireNonNullElseGet(
-          System.getenv("HOSTNAME"), () -> UUID.randomUUID().toString());
-    }
+    return MachineName.VALUE.isEmpty() ? UUID.randomUUID().toString() : MachineName.VALUE;
   }
 
   /// Returns a copy with this id.

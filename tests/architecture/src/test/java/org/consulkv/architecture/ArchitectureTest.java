@@ -201,7 +201,7 @@ class ArchitectureTest {
             + "|CompletionInstall|Draft|RaftRecover|StartupCacheTraining|MachineName|NativeProcess"
             + "|MigrateFollow|ProcessMark|DirectoryStore)"
             + "|gossip\\.net\\.SnapshotFile|demo\\.Supervisor"
-            + "|client\\.(AgentTls|TokenSource|ServiceInstance|StateDirectory)";
+            + "|client\\.(AgentTls|TokenSource|StateDirectory)";
     onlyUsedBy(
         "java\\.nio\\.file\\.Files\\.(readString|readAllLines|lines|newBufferedReader)\\(.*"
             + "|java\\.(io\\.(File|InputStream)Reader|util\\.Scanner)\\.<init>.*",

@@ -72,10 +72,18 @@ class RestoredFencingTest {
             org.consulkv.protocol.http.Request::sendExpecting);
     var settings =
         new LockSettings(
-            "client", Duration.ofSeconds(10), Duration.ZERO, "locks", List.of(), "", false);
+            "client",
+            Duration.ofSeconds(10),
+            Duration.ZERO,
+            true,
+            Duration.ZERO,
+            "locks",
+            List.of(),
+            "",
+            false);
     for (Contender contender :
         List.of(new Mutex(kv, kv, settings, "mutex"), new Permit(kv, kv, settings, "pool", 2))) {
-      long token = contender.renewAndAttempt().fence();
+      long token = contender.renewAndAttempt(Duration.ZERO).fence();
       assertThat(token).as(contender.key()).isGreaterThan(highestToken).isLessThan(1L << 53);
       highestToken = token;
     }

@@ -283,7 +283,7 @@ public final class RetryLoop {
     var hop = new Hop(router.rpc(way.destination()), receiver, timeout, attempt, wasSent, step);
     wasSent = true;
     CompletableFuture<Answer> answer = AsyncErrors.attempt(() -> call.transport().send(hop));
-    if (call.has(Trait.QUERY)) {
+    if (call.has(Trait.QUERY) || call.has(Trait.BLOCKS)) {
       router.endWithLeadership(receiver, call.has(Trait.BLOCKS), answer);
     } else if (kind == Kind.ATTEMPT) {
       router.attempts().endWithTerm(requireNonNull(attempt), answer);

@@ -24,7 +24,7 @@ public record RoutedCall(Set<Trait> traits, Duration timeout, Transport transpor
     IDEMPOTENT,
     /// It changes nothing, so it may also move to another server while it runs.
     QUERY,
-    /// It is a query that waits for a change.
+    /// It waits for a change, or for a lock. It may be repeated.
     BLOCKS,
     /// Its server may wait for another datacenter before it answers.
     INDIRECT

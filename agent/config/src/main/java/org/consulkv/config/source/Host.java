@@ -1,11 +1,11 @@
 package org.consulkv.config.source;
 
 import java.util.List;
-import org.consulkv.base.net.MachineName;
 import org.consulkv.config.address.AddressException;
 import org.consulkv.config.address.AddressTemplate;
 import org.consulkv.config.address.InterfaceAddress;
 import org.consulkv.config.address.NetworkInterfaces;
+import org.consulkv.net.MachineName;
 import org.jspecify.annotations.Nullable;
 
 /// The machine for which a configuration is built. It lists the network interfaces at most once, so

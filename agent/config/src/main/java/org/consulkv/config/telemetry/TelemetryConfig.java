@@ -2,8 +2,8 @@ package org.consulkv.config.telemetry;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.base.net.MachineName;
 import org.consulkv.config.source.ConfigValues;
+import org.consulkv.net.MachineName;
 
 /// `telemetry`.
 ///

@@ -392,7 +392,7 @@ public record ServerNode(
         NodeRegistration.taggedAddresses(config),
         NodeRegistration.nodeMeta(config),
         NodeRegistration.serverMeta(config),
-        config.sessions().ttlMin().isZero() ? defaults.sessionTtlMin() : config.sessions().ttlMin(),
+        config.sessions().ttlMin(),
         defaults.tombstoneTtl(),
         defaults.tombstoneGranularity(),
         config.raft().rpcHoldTimeout(),

@@ -17,6 +17,7 @@ import org.consulkv.http.route.Forwarder;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
@@ -214,7 +215,7 @@ public final class RequestForwarder implements Forwarder {
       }
       ForwardedRequest forwarded = forwarded(target(), body, length);
       Duration wait = blocks() && form == Form.AS_ASKED ? longestWait() : Duration.ZERO;
-      if (isRead()) {
+      if (isRead() || blocks()) {
         request.exchange().setPending(this);
       } else {
         request.exchange().onClientLeft(loop::abandon);
@@ -243,6 +244,9 @@ public final class RequestForwarder implements Forwarder {
       if (isRead() || request.route().has(Route.Trait.REPEATABLE)) {
         traits.add(Trait.QUERY);
       }
+      if (request.head().queuesForLock()) {
+        traits.add(Trait.IDEMPOTENT);
+      }
       if (blocks()) {
         traits.add(Trait.BLOCKS);
       }
@@ -259,7 +263,7 @@ public final class RequestForwarder implements Forwarder {
       Bytes encoded = ApiCalls.API.encodeRequest(forwarded.on(hop, request.passes().age()));
       Function<Bytes, Answer> decoder = reply -> decode(reply, hop.attempt());
       int slots = encoded.length() / BYTES_PER_SLOT;
-      if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
+      if (slots == 0 || !request.isWrite() || blocks()) { // it may block, and must stay cancellable
         return tracked(hop.call(method, encoded, decoder));
       }
       var answer = new CompletableFuture<Answer>();
@@ -412,6 +416,11 @@ public final class RequestForwarder implements Forwarder {
     }
 
     @Override
+    public boolean needsBody() {
+      return !isRead();
+    }
+
+    @Override
     public void onClientDisconnected() {
       loop.cancel();
     }
@@ -429,7 +438,9 @@ public final class RequestForwarder implements Forwarder {
     }
 
     private boolean blocks() {
-      return isRead() && !request.query().first("index").isEmpty();
+      return isRead()
+          ? !request.query().first("index").isEmpty()
+          : request.head().queuesForLock() && request.query().has(Parameter.WAIT_QUEUE);
     }
   }
 }

@@ -299,7 +299,9 @@ final class ClientExchange implements Exchange {
     if (answer.waitsByDesign()) {
       trace.enter(Phase.WAIT);
     }
-    release();
+    if (!answer.needsBody()) {
+      release();
+    }
     if (connection.channel().isActive()) {
       waiting = answer;
       if (answer.isForChange() && headBytes > HttpLimits.SHORT_HEAD_BYTES && releaseHead == null) {

@@ -127,7 +127,8 @@ public interface Exchange {
   }
 
   /// Registers a response that is sent later. It is notified if the client disconnects, or has
-  /// already done so, and if the listener stops. This frees the body.
+  /// already done so, and if the listener stops. This frees the body, unless it [is
+  /// needed][PendingResponse#needsBody].
   void setPending(PendingResponse answer);
 
   /// How long the sender waits for the response; zero if it does not say.

@@ -17,6 +17,11 @@ public interface PendingResponse {
     return isForChange();
   }
 
+  /// Whether the request may still be sent to another agent with its body.
+  default boolean needsBody() {
+    return false;
+  }
+
   /// The client disconnected; no response is needed.
   void onClientDisconnected();
 

@@ -140,6 +140,10 @@ public final class ReadHandler {
     request.api().gateway().run(request.passes().admitted(), read, query, encoder, reader);
   }
 
+  public WaitTimes times() {
+    return times;
+  }
+
   /// A query that the cache answers waits no longer than it would on a server.
   private QueryOptions withinServerLimit(ReadOptions options, QueryOptions query) {
     if (!query.blocks()) {

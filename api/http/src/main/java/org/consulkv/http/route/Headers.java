@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.net.Ascii;
 
@@ -30,6 +31,8 @@ public final class Headers {
   public static final HeaderName BELOW_THRESHOLD = HeaderName.of("X-Consul-Below-Threshold");
 
   public static final HeaderName FENCE = HeaderName.of("X-Consul-Fence");
+  public static final HeaderName NEXT_SESSION = HeaderName.of("X-Consul-Next-Session");
+  private static final HeaderName FAIR_LOCKS = HeaderName.of("X-Consul-Fair-Locks");
   public static final HeaderName IGNORED_PARAMETERS = HeaderName.of("X-Consul-Ignored-Parameters");
   public static final HeaderName RETRY_AFTER = HeaderName.of("Retry-After");
   public static final HeaderName ALLOW = HeaderName.of("Allow");
@@ -95,5 +98,13 @@ public final class Headers {
     return Ascii.startsWith(authorization, "Bearer ")
         ? authorization.substring(7).strip().split("\\s+", 2)[0]
         : "";
+  }
+
+  /// Tells a client whether the rules of fair locks have applied to its request.
+  public static Response fairLocks(Response reply, boolean haveApplied) {
+    if (haveApplied) {
+      reply.header(FAIR_LOCKS, "true");
+    }
+    return reply;
   }
 }

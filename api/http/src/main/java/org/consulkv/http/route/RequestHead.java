@@ -95,6 +95,15 @@ public record RequestHead(
     return dc.isEmpty() ? query.first("datacenter") : dc;
   }
 
+  /// Whether it is an acquisition that takes its place in the queue of a lock.
+  public boolean queuesForLock() {
+    return !query().isEmpty()
+        && methodName.equals("PUT")
+        && query().hasUnlessFalse(Parameter.QUEUE)
+        && query().has(Parameter.ACQUIRE)
+        && route().path().equals("/v1/kv/");
+  }
+
   /// Whether the parameters name another datacenter than that of this agent.
   public boolean namesOtherDatacenter() {
     String named = datacenter();

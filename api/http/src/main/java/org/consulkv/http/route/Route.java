@@ -399,6 +399,7 @@ public final class Route {
   boolean beginsRetryableWrite(ApiRequest request) {
     return has(Trait.RETRYABLE)
         && request.isWrite()
+        && !request.head().queuesForLock()
         && request.origin().isEmpty()
         && request.passes().placement() != Placement.AGENT
         && !request.head().namesOtherDatacenter();

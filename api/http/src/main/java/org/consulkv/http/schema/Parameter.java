@@ -232,6 +232,20 @@ public enum Parameter {
   UNCHECKED("unchecked", FLAG, "Only instances without a health check."),
   UNTIL("until", STRING, "Only rows up to this time, in the same forms as since."),
   VALUES("values", FLAG, "Also searches the values."),
+  QUEUE(
+      "queue",
+      FLAG,
+      "With acquire: takes the lock in the order of the requests, and keeps the value if the body"
+          + " is empty."),
+  STOPPED(
+      "stopped",
+      FLAG,
+      "States that the session's holder has stopped working, so that its locks are free at once."),
+  REPLACE_SESSION("replace", FLAG, "With stopped: also creates a session with the same settings."),
+  WAIT_QUEUE(
+      "wait",
+      STRING,
+      "With queue: the longest wait for the lock, such as \"30s\". By default it does not wait."),
   WAIT(
       "wait",
       STRING,

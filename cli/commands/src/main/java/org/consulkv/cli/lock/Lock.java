@@ -1,6 +1,7 @@
 package org.consulkv.cli.lock;
 
 import java.io.File;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,6 +13,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.net.MachineName;
 import org.consulkv.process.Signal;
 import org.consulkv.process.SignalRelay.StopSignals;
 import org.consulkv.protocol.http.ClientError;
@@ -21,6 +23,9 @@ import org.consulkv.watch.ScriptHandler;
 public final class Lock extends ClientCommand {
   /// The default of `-monitor-retry`.
   static final int RETRIES = 3;
+
+  private static final Duration MIN_TTL = Duration.ofSeconds(2);
+  static final Duration MAX_TTL = Duration.ofMinutes(1);
 
   /// A name with plain or quoted arguments, and without operators.
   private static final String SIMPLE_COMMAND =
@@ -42,7 +47,7 @@ public final class Lock extends ClientCommand {
   private final Flag holders =
       flags.integer("n", "1", "Semaphore with N holders; all clients must use the same N");
   private final Flag name =
-      flags.string("name", "NAME", "Name of the session; made from PROGRAM and PREFIX if omitted");
+      flags.string("name", "NAME", "Name of the session; by default PROGRAM, PREFIX and the host");
   private final Flag passStdin = flags.toggle("pass-stdin", "Connects standard input to PROGRAM");
   private final Flag shell =
       flags.toggleOnByDefault("shell", "Runs PROGRAM through $SHELL, or else /bin/sh");
@@ -52,6 +57,8 @@ public final class Lock extends ClientCommand {
       flags.duration(
           "timeout", "0s", "Gives up if the lock is not free in this time; 0s waits forever");
   private final Flag limit = flags.duration("try", "0s", "Alias of -timeout, which it overrides");
+  private final Flag ttl =
+      flags.duration("ttl", "15s", "Time after a crash until a successor starts, from 2s to 1m");
   private final Flag verbose = flags.toggle("verbose", "Reports each step on standard output");
 
   public Lock() {
@@ -67,10 +74,10 @@ public final class Lock extends ClientCommand {
         "Runs a program while holding a lock",
         """
         Waits for the lock under the key prefix PREFIX, runs PROGRAM with
-        CONSUL_LOCK_HELD=true, and releases the lock when PROGRAM exits. PROGRAM and its
-        child processes are terminated as soon as the lock is lost or cannot be
-        confirmed. SIGTERM, SIGINT and SIGQUIT stop PROGRAM and release the lock. Other
-        signals, such as SIGHUP, are passed on.
+        CONSUL_LOCK_HELD=true and the fencing token in CONSUL_LOCK_FENCE, and releases
+        the lock when PROGRAM exits. PROGRAM and its child processes are terminated as
+        soon as the lock is lost or cannot be confirmed. SIGTERM, SIGINT and SIGQUIT
+        stop PROGRAM and release the lock. Other signals, such as SIGHUP, are passed on.
 
         With -agentless, or if the agent has that setting, the session belongs to no
         agent's node, so -http-addr may be a load balancer.
@@ -111,6 +118,8 @@ public final class Lock extends ClientCommand {
       return terminal.fail("Lock holder limit must be positive");
     } else if ((limit.isSet() ? limit : timeout).duration().isNegative()) {
       return terminal.fail("Timeout must be positive");
+    } else if (ttl.duration().compareTo(MIN_TTL) < 0 || ttl.duration().compareTo(MAX_TTL) > 0) {
+      return terminal.fail("-ttl must be from 2s to 1m");
     } else if (monitorRetry.number() < 0) {
       return terminal.fail("Number for 'monitor-retry' must be >= 0");
     }
@@ -122,8 +131,11 @@ public final class Lock extends ClientCommand {
             prefix,
             shell.isOn() ? throughShell(words, terminal) : words,
             holders.number(),
-            name.isSet() ? name.text() : LockSessionNames.of(program, prefix),
+            name.isSet()
+                ? name.text()
+                : LockSessionNames.of(program, prefix) + " on " + MachineName.VALUE,
             (limit.isSet() ? limit : timeout).duration(),
+            ttl.duration(),
             monitorRetry.number(),
             agentless.isOn(),
             passStdin.isOn(),

@@ -42,6 +42,7 @@ final class LockRun {
   /// @param command the program with its arguments
   /// @param limit the number of clients that may hold the lock at the same time
   /// @param tryFor the longest time for acquiring the lock; zero for no limit
+  /// @param ttl of the session, without the extension for retries
   /// @param retries how many requests in a row may fail while the lock is watched
   record Plan(
       String prefix,
@@ -49,6 +50,7 @@ final class LockRun {
       long limit,
       String sessionName,
       Duration tryFor,
+      Duration ttl,
       long retries,
       boolean agentless,
       boolean passInput,
@@ -57,8 +59,6 @@ final class LockRun {
       SignalRelay.StopSignals stopSignals) {}
 
   private static final int CHILD_FAILED = 2;
-  private static final Duration WATCH = Duration.ofSeconds(1);
-  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration RELEASE_WAIT = Duration.ofMillis(2500);
 
   /// The first watch waits this long, because it would keep the connection from the release after a
@@ -71,9 +71,6 @@ final class LockRun {
   /// which an agent holds a request during an election.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long DEFAULT_DELAY_SECONDS = 15;
-  private static final long MAX_DELAY_SECONDS = 60;
-
   private final Plan plan;
   private final ClientClock clock;
   private final LockSender sender = new LockSender();
@@ -81,20 +78,29 @@ final class LockRun {
   private final Terminal terminal;
   private final Confirmations lease;
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
+  private volatile long fence;
 
-  /// Each retry above the default adds a second to the lock delay, up to the maximum that servers
-  /// allow. It is also the TTL, so that the session outlasts the lease.
+  /// Each retry above the default adds a second to the TTL, up to the longest lock delay that
+  /// servers allow, because an ordinary session needs as long a delay.
   LockRun(Plan plan, Transport transport, Terminal terminal) {
     this.plan = plan;
     this.clock = transport.clock();
     this.terminal = terminal;
-    long further =
-        Math.clamp(plan.retries() - Lock.RETRIES, 0, MAX_DELAY_SECONDS - DEFAULT_DELAY_SECONDS);
-    Duration delay = Duration.ofSeconds(DEFAULT_DELAY_SECONDS + further);
-    lease = new Confirmations(clock, delay);
+    long further = Math.clamp(plan.retries() - Lock.RETRIES, 0, Lock.MAX_TTL.toSeconds());
+    Duration ttl = Collections.min(List.of(plan.ttl().plusSeconds(further), Lock.MAX_TTL));
+    lease = new Confirmations(clock, ttl);
     String node = plan.agentless() ? NodeNames.VIRTUAL : "";
     var settings =
-        new LockSettings(plan.sessionName(), delay, delay, node, null, "", /* isStrict= */ true);
+        new LockSettings(
+            plan.sessionName(),
+            ttl,
+            ttl,
+            /* isDelaySet= */ false,
+            Duration.ZERO,
+            node,
+            null,
+            "",
+            /* isStrict= */ true);
     var kv = new LockRequests(transport.withTimeout(TIMEOUT), sender);
     contender =
         plan.limit() == 1
@@ -166,7 +172,9 @@ final class LockRun {
         "acquire",
         () -> {
           try {
-            acquired.complete(contender.acquire(limit, contender::attempt).isHeld() && confirm());
+            Contender.Attempt last = contender.acquire(limit, contender::attempt);
+            fence = last.fence();
+            acquired.complete(last.isHeld() && confirm());
           } catch (RuntimeException | InterruptedException e) {
             acquired.completeExceptionally(e);
           }
@@ -196,6 +204,7 @@ final class LockRun {
     logVerbose("Starting handler");
     Map<String, String> environment = new HashMap<>(terminal.environment());
     environment.put("CONSUL_LOCK_HELD", "true");
+    environment.put("CONSUL_LOCK_FENCE", Long.toString(fence));
     try (ChildProcess child = signals.startProgram(plan.command(), environment, plan.passInput())) {
       if (!clock.await(CompletableFuture.anyOf(child.ended(), lost), UNWATCHED)) {
         startDaemon("monitor", this::monitor);
@@ -249,7 +258,7 @@ final class LockRun {
     boolean held = true;
     while (held) {
       try {
-        held = lease.confirm(contender, WATCH);
+        held = lease.confirm(contender, lease.step());
         failures = 0;
       } catch (ClientError e) {
         failures += e.isRefusal() ? 0 : 1;
@@ -286,7 +295,7 @@ final class LockRun {
 
   private boolean sleepBeforeRetry() {
     try {
-      clock.pause(Retries.jittered(clock, RETRY));
+      clock.pause(Retries.jittered(clock, lease.step()));
       return true;
     } catch (InterruptedException e) {
       return false;

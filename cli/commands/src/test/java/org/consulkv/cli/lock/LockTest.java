@@ -1,12 +1,14 @@
 package org.consulkv.cli.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.net.MachineName;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,8 +20,9 @@ class LockTest {
   private static final String FLAGS = "3304740253564472344";
   private static final String READ = "GET /v1/kv/job/.lock?consistent=";
   private static final String WATCH = READ + "&index=5&wait=1000ms";
-  private static final String ACQUIRE = "PUT /v1/kv/job/.lock?acquire=s1&flags=" + FLAGS;
+  private static final String ACQUIRE = "PUT /v1/kv/job/.lock?acquire=s1&details=&flags=" + FLAGS;
   private static final String RELEASE = "PUT /v1/kv/job/.lock?flags=" + FLAGS + "&release=s1";
+  private static final String FENCE = "X-Consul-Fence: 77";
   private static final String INDEX = "X-Consul-Index: 5";
 
   @TempDir private Path folder = Path.of("");
@@ -75,7 +78,7 @@ class LockTest {
   private void lockIsFree() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .on(WATCH, 200, heldBy("s1"), INDEX);
   }
@@ -84,19 +87,27 @@ class LockTest {
   void namesTheSessionWithoutAVariableThatTheCommandSets() {
     lockIsFree();
     assertThat(shell.run("lock", "job", "PASSWORD=secret", "true")).isZero();
-    assertThat(agent.requests().getFirst()).contains("{\"Name\":\"Consul lock at 'job'\",");
+    assertThat(agent.requests().getFirst())
+        .contains("{\"Name\":\"Consul lock at 'job' on " + MachineName.VALUE + "\",");
   }
 
   @Test
   void runsTheProgramWhileTheLockIsHeld() {
     lockIsFree();
     Path ran = folder.resolve("ran");
-    assertThat(shell.run("lock", "/job", "test $CONSUL_LOCK_HELD = true && touch " + ran)).isZero();
+    assertThat(
+            shell.run(
+                "lock",
+                "/job",
+                "test $CONSUL_LOCK_HELD$CONSUL_LOCK_FENCE = true77 && touch " + ran))
+        .isZero();
     assertThat(ran).exists();
     assertThat(agent.requests())
         .startsWith(
             "PUT /v1/session/create {\"Name\":\"Consul lock for 'test' at"
-                + " 'job'\",\"TTL\":\"15s\",\"LockDelay\":\"15s\",\"Behavior\":\"release\"}",
+                + " 'job' on "
+                + MachineName.VALUE
+                + "\",\"TTL\":\"15s\",\"Behavior\":\"release\",\"StopTime\":\"0s\"}",
             READ,
             ACQUIRE)
         .contains(RELEASE, "PUT /v1/session/destroy/s1");
@@ -106,7 +117,7 @@ class LockTest {
   void deletesTheKeyAfterwards() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .on(READ, 200, heldBy(""), INDEX)
         .on(WATCH, 200, heldBy("s1"), INDEX)
@@ -162,7 +173,7 @@ class LockTest {
   void terminatesTheProgramWhenTheLockIsLost() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .on(WATCH, 200, heldBy("s2"), INDEX);
     assertThat(shell.run("lock", "job", "sleep 600")).isEqualTo(1);
@@ -171,7 +182,10 @@ class LockTest {
 
   @Test
   void doesNotRunTheProgramIfTheLockIsLostAtOnce() {
-    agent.on(READ, 404, "", INDEX).on(ACQUIRE, 200, "true").on(READ, 200, heldBy("s2"), INDEX);
+    agent
+        .on(READ, 404, "", INDEX)
+        .on(ACQUIRE, 200, "true", FENCE)
+        .on(READ, 200, heldBy("s2"), INDEX);
     Path ran = folder.resolve("ran");
     assertThat(shell.run("lock", "job", "touch " + ran)).isEqualTo(1);
     assertThat(ran).doesNotExist();
@@ -190,14 +204,16 @@ class LockTest {
   void lengthensTheLockDelayForFurtherRetries() {
     lockIsFree();
     assertThat(shell.run("lock", "-monitor-retry=13", "job", "true")).isZero();
-    assertThat(agent.requests().getFirst()).contains("\"LockDelay\":\"25s\"");
+    assertThat(agent.requests().stream().filter(it -> it.startsWith("PUT /v1/session/create")))
+        .last(STRING)
+        .contains("\"LockDelay\":\"25s\"");
   }
 
   @Test
   void terminatesTheProgramWhenTheLockCannotBeChecked() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .on(READ, 500, "No cluster leader")
         .on(WATCH, 500, "No cluster leader");
@@ -209,7 +225,7 @@ class LockTest {
   void continuesWhenTheLockCanBeCheckedAgain() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .on(WATCH, 500, "No cluster leader")
         .on(WATCH, 200, heldBy("s1"), INDEX);
@@ -230,7 +246,7 @@ class LockTest {
           .on(READ, 404, "", INDEX)
           .on(READ, 200, heldBy("s1"), INDEX)
           .onBytes(WATCH, "")
-          .on(ACQUIRE, 200, "true")
+          .on(ACQUIRE, 200, "true", FENCE)
           .on(RELEASE, 200, "true")
           .on("PUT /v1/session/destroy/s1", 200, "true");
       CliRunner behind = CliRunner.of(flaky).with("PATH", System.getenv("PATH"));
@@ -244,7 +260,7 @@ class LockTest {
   void keepsTheLockWhileTheConnectionOfItsMonitorHangs() {
     agent
         .on(READ, 404, "", INDEX)
-        .on(ACQUIRE, 200, "true")
+        .on(ACQUIRE, 200, "true", FENCE)
         .on(READ, 200, heldBy("s1"), INDEX)
         .hangOn(WATCH)
         .on("PUT /v1/session/renew/s1", 200, "[]")

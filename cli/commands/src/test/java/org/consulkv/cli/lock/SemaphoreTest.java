@@ -19,6 +19,8 @@ class SemaphoreTest {
   private static final String CONTEND = "PUT /v1/kv/pool/s1?acquire=s1&flags=" + FLAGS;
   private static final String PROBE = "PUT /v1/kv/pool/s2?acquire=s1&flags=" + FLAGS;
   private static final String TXN = "PUT /v1/txn";
+  private static final String ENTER = TXN + "?details=";
+  private static final String ENTERED = "{\"Results\":[{\"KV\":{\"Fence\":77}}]}";
   private static final String INDEX = "X-Consul-Index: 9";
 
   private final FakeAgent agent = new FakeAgent();
@@ -64,10 +66,11 @@ class SemaphoreTest {
     String mine = pair(".lock", "", "{\"Limit\":2,\"Holders\":{\"s1\":true}}");
     agent
         .on(LIST, 404, "", INDEX)
+        .on(ENTER, 200, ENTERED)
         .on(TXN, 200, "{}")
         .on(LIST, 200, list(mine, contender("s1")), INDEX)
         .on(WATCH, 200, list(mine, contender("s1")), INDEX);
-    assertThat(shell.run("lock", "-n=2", "pool", "true")).isZero();
+    assertThat(shell.run("lock", "-n=2", "pool", "test $CONSUL_LOCK_FENCE = 77")).isZero();
     assertThat(String.join("\n", agent.requests()))
         .containsSubsequence(
             CONTEND,
@@ -86,6 +89,7 @@ class SemaphoreTest {
         .on(LIST, 200, list(others, pair("s2", "", ""), contender("s3"), contender("s1")), INDEX)
         .on(PROBE, 200, "true")
         .on("DELETE /v1/kv/pool/s2", 200, "true")
+        .on(ENTER, 200, ENTERED)
         .on(TXN, 200, "{}")
         .on(LIST, 200, list(mine, contender("s3"), contender("s1")), INDEX)
         .on(WATCH, 200, list(mine, contender("s3"), contender("s1")), INDEX);
@@ -112,7 +116,7 @@ class SemaphoreTest {
   void explainsThatOnlyTheListIsDenied() {
     agent
         .on(LIST, 404, "", INDEX)
-        .on(TXN, 409, "{\"Errors\":[{\"OpIndex\":1,\"What\":\"Permission denied\"}]}");
+        .on(ENTER, 409, "{\"Errors\":[{\"OpIndex\":1,\"What\":\"Permission denied\"}]}");
     assertThat(shell.run("lock", "-token=t", "-n=2", "pool", "true")).isEqualTo(1);
     assertThat(shell.err()).contains("cannot write pool/.lock", "consul acl token read -self");
   }

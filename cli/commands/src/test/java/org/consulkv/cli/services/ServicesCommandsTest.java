@@ -2,9 +2,9 @@ package org.consulkv.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.base.net.MachineName;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.net.MachineName;
 import org.consulkv.testkit.tier.IntegrationTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

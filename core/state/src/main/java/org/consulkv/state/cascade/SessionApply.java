@@ -19,6 +19,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.query.QueryApply;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
@@ -52,13 +53,26 @@ public final class SessionApply {
   public static Outcome apply(Transaction txn, SessionCommand command) {
     return switch (command) {
       case Create create -> create(txn, create);
-      case Destroy destroy -> {
-        Cause cause = destroy.hasExpired() ? Cause.EXPIRED : Cause.DESTROYED;
-        txn.first(SessionTable.ID, destroy.id())
-            .ifPresent(session -> invalidate(txn, session, cause));
-        yield new SessionOutcome.Destroyed();
-      }
+      case Destroy destroy -> destroy(txn, destroy);
     };
+  }
+
+  private static Outcome destroy(Transaction txn, Destroy command) {
+    Session session = txn.first(SessionTable.ID, command.id()).orElse(null);
+    if (session != null) {
+      if (command.hasStopped()) {
+        KvApply.releaseLocks(txn, session, true); // so the session ends without a lock delay
+      }
+      invalidate(txn, session, command.hasExpired() ? Cause.EXPIRED : Cause.DESTROYED);
+    }
+    if (command.hasExpired() || command.hasStopped()) {
+      RevokedLock.removeAll(txn, command.id());
+    }
+    Session successor = session == null ? null : command.successor();
+    return successor != null
+            && create(txn, new Create(successor, "")) instanceof SessionOutcome.Created created
+        ? created
+        : new SessionOutcome.Destroyed();
   }
 
   /// Removes a session and everything that it holds: locks and prepared queries. The checks that
@@ -75,7 +89,7 @@ public final class SessionApply {
         CheckDependent.remove(txn, session);
       }
       recordLocks(txn, session, session.equals(first) ? cause : Cause.CHECK_FAILED);
-      KvApply.releaseLocks(txn, session);
+      KvApply.releaseLocks(txn, session, false);
       QueryApply.removeQueriesOf(txn, session);
       if (CatalogWork.of(txn).endsChecksOf(session)) {
         for (Check check : CheckApply.following(txn, session)) {
@@ -142,6 +156,6 @@ public final class SessionApply {
     for (Check check : CheckApply.following(txn, session)) {
       CheckApply.report(txn, check, Check.PASSING, "The session is alive");
     }
-    return new SessionOutcome.Created(session.id());
+    return new SessionOutcome.Created(session.id(), session.isSelfFencing());
   }
 }

@@ -14,8 +14,19 @@ public sealed interface ExtendedKvCommand extends Command {
   ///
   /// @param ttl zero for none
   /// @param binding null to keep the checks that the key has
-  record Write(KvCommand.ValueWrite write, Duration ttl, @Nullable Binding binding)
-      implements ExtendedKvCommand {}
+  /// @param keepsValue whether a lock leaves the value of a key that exists
+  record Write(
+      KvCommand.ValueWrite write, Duration ttl, @Nullable Binding binding, boolean keepsValue)
+      implements ExtendedKvCommand {
+    public Write(KvCommand.ValueWrite write, Duration ttl, @Nullable Binding binding) {
+      this(write, ttl, binding, false);
+    }
+
+    @Override
+    public int requiredVersion() {
+      return keepsValue ? StateVersion.FAIR_LOCKS : StateVersion.FIRST;
+    }
+  }
 
   /// Replaces the checks of a key without changing its entry.
   record Bind(Key key, Binding binding) implements ExtendedKvCommand {}

@@ -68,6 +68,10 @@ public final class KvApply {
 
   private static Outcome write(Transaction txn, ExtendedKvCommand.Write command) {
     KvCommand.ValueWrite write = command.write();
+    if (command.keepsValue() && write instanceof Lock lock) {
+      Bytes value = entry(txn, lock.key()).map(KvEntry::value).orElse(lock.value());
+      write = new Lock(lock.key(), value, lock.flags(), lock.session());
+    }
     Outcome outcome = apply(txn, write);
     if (!(outcome instanceof KvOutcome.Done)) {
       return outcome;
@@ -88,15 +92,34 @@ public final class KvApply {
     return view.first(KvTable.ID, key, WatchSet.NONE);
   }
 
-  /// Unlocks or deletes all keys that a session holds, after the session was invalidated.
-  public static void releaseLocks(Transaction txn, Session session) {
+  /// Unlocks or deletes all keys that a session holds, when it ends.
+  ///
+  /// @param hasStopped whether its holder is known to have stopped working
+  public static void releaseLocks(Transaction txn, Session session, boolean hasStopped) {
     for (KvEntry entry : txn.all(KvTable.SESSION, session.id(), WatchSet.NONE).toList()) {
-      switch (session.behavior()) {
-        case RELEASE ->
-            write(txn, entry, entry.key(), entry.value(), entry.flags(), entry.lockIndex(), null);
-        case DELETE -> delete(txn, entry.key());
+      removeFence(txn, entry.key());
+      if (!hasStopped) {
+        RevokedLock.add(txn, entry.key(), session);
+      }
+      if (session.behavior() == Session.Behavior.DELETE
+          || ((hasStopped || session.isSelfFencing()) && isOnlyLock(txn, entry))) {
+        delete(txn, entry.key());
+      } else {
+        write(txn, entry, entry.key(), entry.value(), entry.flags(), entry.lockIndex(), null);
       }
     }
+  }
+
+  /// Whether its acquisition has created a locked key, and nobody has stored anything in it.
+  private static boolean isOnlyLock(Transaction txn, KvEntry entry) {
+    return entry.createIndex() == entry.modifyIndex()
+        && entry.value().isEmpty()
+        && txn.first(BindingTables.ID, entry.key()).isEmpty();
+  }
+
+  /// The outcome of an acquisition with a session that does not exist.
+  public static Outcome invalidSession(String id) {
+    return new Outcome.Failed("invalid session \"" + id + "\"");
   }
 
   private static long modifyIndex(StateView view, Key key) {
@@ -150,7 +173,7 @@ public final class KvApply {
               + index);
     }
     if (holder == null) {
-      removeFence(txn, old);
+      endLock(txn, old);
     }
     if (!old.hasContent(value, flags)
         || lockIndex != old.lockIndex()
@@ -175,7 +198,10 @@ public final class KvApply {
       return new Outcome.Failed(SessionId.MALFORMED);
     }
     if (txn.first(SessionTable.ID, session.get()).isEmpty()) {
-      return new Outcome.Failed("invalid session \"" + lock.session() + "\"");
+      return invalidSession(lock.session());
+    }
+    if (txn.first(RevokedLock.ID, lock.key()).isPresent()) {
+      return new Refused(Reason.LOCK_HELD);
     }
     KvEntry old = entry(txn, lock.key()).orElse(null);
     long lockIndex = old == null ? 0 : old.lockIndex();
@@ -206,10 +232,18 @@ public final class KvApply {
     return write(txn, old, unlock.key(), unlock.value(), unlock.flags(), old.lockIndex(), null);
   }
 
-  private static void removeFence(Transaction txn, KvEntry entry) {
-    if (entry.holder() != null) {
-      txn.first(FenceTable.ID, entry.key()).ifPresent(fence -> txn.remove(FenceTable.TABLE, fence));
+  /// Ends the lock of an entry, unless the end of its session has done that.
+  private static void endLock(Transaction txn, KvEntry entry) {
+    SessionId holder = entry.holder();
+    if (holder != null && removeFence(txn, entry.key())) {
+      txn.first(SessionTable.ID, holder).ifPresent(it -> RevokedLock.add(txn, entry.key(), it));
     }
+  }
+
+  private static boolean removeFence(Transaction txn, Key key) {
+    Optional<FenceTable.Fence> fence = txn.first(FenceTable.ID, key);
+    fence.ifPresent(row -> txn.remove(FenceTable.TABLE, row));
+    return fence.isPresent();
   }
 
   private static KvOutcome delete(Transaction txn, Key key) {
@@ -217,7 +251,7 @@ public final class KvApply {
     Optional<KvEntry> old = entry(txn, key);
     if (old.isPresent()) {
       txn.remove(KvTable.TABLE, old.get());
-      removeFence(txn, old.get());
+      endLock(txn, old.get());
       BindingApply.remove(txn, key);
       txn.put(KvTable.TOMBSTONES, new Tombstone(key, txn.index()));
     }
@@ -225,6 +259,7 @@ public final class KvApply {
   }
 
   private static KvOutcome deleteTree(Transaction txn, Key prefix) {
+    RevokedLock.addBelow(txn, prefix.encoded());
     if (txn.removePrefix(KvTable.TABLE, prefix.encoded())) {
       txn.removePrefix(ExpiryTables.DEADLINES, prefix.encoded());
       txn.removePrefix(FenceTable.TABLE, prefix.encoded());

@@ -10,6 +10,7 @@ import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.activity.Activity;
 import org.consulkv.state.activity.ActivityStatus;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.radix.WatchSet;
 
@@ -32,7 +33,12 @@ public final class CopyGuard {
       Table.of(27, RestoreCodec.CHANGES, Changes::index, SINGLETON);
 
   private static final List<Table<?>> NOT_COPIED =
-      List.of(UploadTable.TABLE, Activity.TABLE, ActivityStatus.TABLE, RolloutSecret.TABLE);
+      List.of(
+          UploadTable.TABLE,
+          Activity.TABLE,
+          ActivityStatus.TABLE,
+          RolloutSecret.TABLE,
+          RevokedLock.TABLE);
 
   private CopyGuard() {}
 

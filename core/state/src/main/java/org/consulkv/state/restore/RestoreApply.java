@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.cascade.RestoreActivity;
 import org.consulkv.state.kv.FenceOffset;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.restore.RestoreCommand.Begin;
 import org.consulkv.state.restore.RestoreCommand.Chunk;
 import org.consulkv.state.restore.RestoreCommand.Commit;
@@ -61,7 +63,9 @@ public final class RestoreApply {
   private static void restore(Transaction txn, StateImage image) {
     FenceOffset own = FenceOffset.of(txn);
     long ownToken = own.tokenAt(txn.index());
+    Snapshot replaced = txn.frozen();
     RestoreActivity.restore(txn, image);
+    RevokedLock.carryOver(replaced, txn);
     if (image.clockMicros() != 0) {
       long savedToken = FenceOffset.of(txn).tokenAt(image.savedIndex());
       long token =

@@ -5,7 +5,7 @@ import org.consulkv.state.Outcome;
 /// The result of a session command. Errors are [Outcome.Failed].
 public sealed interface SessionOutcome extends Outcome {
 
-  record Created(SessionId id) implements SessionOutcome {}
+  record Created(SessionId id, boolean isSelfFencing) implements SessionOutcome {}
 
   /// The session does not exist any more.
   record Destroyed() implements SessionOutcome {}

@@ -28,6 +28,7 @@ import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.kv.SyncApply;
 import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.query.QueryCommand;
@@ -45,6 +46,7 @@ public record KeyScope(Key prefix) {
           KvTable.TOMBSTONES,
           ExpiryTables.DEADLINES,
           FenceTable.TABLE,
+          RevokedLock.TABLE,
           BindingTables.BINDINGS,
           BindingTables.STATUSES,
           BindingTables.OUTPUTS);

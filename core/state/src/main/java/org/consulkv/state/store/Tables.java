@@ -25,6 +25,7 @@ import org.consulkv.state.kv.FenceOffset;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
@@ -80,7 +81,8 @@ public final class Tables {
               Claim.TABLE,
               Dismissal.TABLE,
               FenceOffset.TABLE,
-              RolloutSecret.TABLE));
+              RolloutSecret.TABLE,
+              RevokedLock.TABLE));
 
   private Tables() {}
 }

@@ -52,6 +52,7 @@ import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.kv.RolloutSecret;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
@@ -82,6 +83,7 @@ public final class ConsulExport {
           Dismissal.TABLE,
           FenceOffset.TABLE,
           RolloutSecret.TABLE,
+          RevokedLock.TABLE,
           KvTable.REAPED,
           ReapedFolders.TABLE,
           SyncTable.TABLE,

@@ -55,11 +55,11 @@ final class StoreRecords {
       var _ = GoDuration.parse(ttl);
     }
     var _ = in.uuid("ID");
-    return MappedRecords.read(SessionJson.SESSION, in, "Node");
+    return MappedRecords.read(SessionJson.OF_CONSUL, in, "Node");
   }
 
   static RecordBuilder write(Session session) {
-    return MappedRecords.write(SessionJson.SESSION, session);
+    return MappedRecords.write(SessionJson.OF_CONSUL, session);
   }
 
   static PreparedQuery query(RecordFields in) {

@@ -21,6 +21,11 @@ public record BlockingQuery(String name, String cursor, Duration maxWait) {
     return new BlockingQuery("hash", hash, wait);
   }
 
+  /// The wait of an acquisition in the queue of a lock, which has no cursor.
+  public static BlockingQuery inQueue(Duration wait) {
+    return new BlockingQuery("", "", wait);
+  }
+
   /// Sets the interval of the heartbeats of a change stream, which the API takes as the wait.
   public static void setHeartbeat(Request stream, Duration interval) {
     stream.param("wait", interval.toMillis() + "ms");
@@ -38,8 +43,10 @@ public record BlockingQuery(String name, String cursor, Duration maxWait) {
   /// Each as `name=value`. The wait is rounded up, because the API reads zero as "not set".
   public List<String> parameters() {
     String position = name + "=" + PercentEncoding.query(cursor);
-    return maxWait.equals(AGENT_DEFAULT)
-        ? List.of(position)
-        : List.of(position, "wait=" + Math.max(1, maxWait.plusNanos(999_999).toMillis()) + "ms");
+    if (maxWait.equals(AGENT_DEFAULT)) {
+      return List.of(position);
+    }
+    String wait = "wait=" + Math.max(1, maxWait.plusNanos(999_999).toMillis()) + "ms";
+    return name.isEmpty() ? List.of(wait) : List.of(position, wait);
   }
 }

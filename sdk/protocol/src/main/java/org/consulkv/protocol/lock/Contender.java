@@ -1,7 +1,7 @@
 package org.consulkv.protocol.lock;
 
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.consulkv.protocol.http.BlockingQuery;
 import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.protocol.http.ClientError;
@@ -34,13 +34,16 @@ public abstract class Contender {
     /// Others hold it.
     TAKEN,
     /// A lock delay may be the reason.
-    DELAYED
+    DELAYED,
+    /// It has waited in the queue, and keeps its place if it asks again at once.
+    QUEUED
   }
 
   /// @param fence the fencing number, if it is held
   public record Attempt(Outcome outcome, long fence) {
     static final Attempt TAKEN = new Attempt(Outcome.TAKEN, 0);
     static final Attempt DELAYED = new Attempt(Outcome.DELAYED, 0);
+    static final Attempt QUEUED = new Attempt(Outcome.QUEUED, 0);
 
     public boolean isHeld() {
       return outcome == Outcome.HELD;
@@ -48,22 +51,23 @@ public abstract class Contender {
   }
 
   /// @param vital for the requests of a holder, which must wait for no others
-  Contender(LockRequests calls, LockRequests vital, LockSettings settings, String behavior) {
+  Contender(LockRequests calls, LockRequests vital, LockSettings settings, LockSession session) {
     this.calls = calls;
     this.vital = vital;
     this.settings = settings;
-    session = new LockSession(calls, vital, settings, behavior);
+    this.session = session;
     clock = calls.clock();
   }
 
   /// The key that the session locks.
   public abstract String key();
 
-  /// Tries to become a holder with the [open][LockSession#open] session, without waiting. It may be
-  /// repeated after a lost response.
+  /// Tries to become a holder with the [open][LockSession#open] session. It may be repeated after a
+  /// lost response.
   ///
+  /// @param limit for the wait in a queue, which also ends when the next renewal is due
   /// @throws LockConflict if the keys have another use
-  public abstract Attempt attempt();
+  public abstract Attempt attempt(Duration limit);
 
   /// Whether the lock is still held. It asks in a way that no limit of the token refuses a holder.
   public abstract boolean holdsKey();
@@ -83,21 +87,33 @@ public abstract class Contender {
   }
 
   /// For a caller that does not renew the session on another thread.
-  public Attempt renewAndAttempt() {
+  public Attempt renewAndAttempt(Duration limit) {
     session.open();
-    return attempt();
+    try {
+      return attempt(limit);
+    } catch (ClientError e) {
+      // A fair session is not renewed for each attempt, so it may have ended unnoticed.
+      if (!session.isFair() || e.isTransient() || session.renew()) {
+        throw e;
+      }
+      session.open();
+      return attempt(Duration.ZERO);
+    }
   }
 
   /// Repeats an attempt whenever it may succeed, until it does or the time has passed.
   ///
   /// @param attempts calls [#attempt], and sees to it that the session is alive
-  public Attempt acquire(Duration limit, Supplier<Attempt> attempts) throws InterruptedException {
+  public Attempt acquire(Duration limit, Function<Duration, Attempt> attempts)
+      throws InterruptedException {
     long startNanos = clock.nanos();
     while (true) {
-      Attempt attempt = attempts.get();
+      Attempt attempt = attempts.apply(limit.minus(clock.since(startNanos)));
       Duration rest = limit.minus(clock.since(startNanos));
       if (attempt.isHeld() || rest.isNegative() || rest.isZero()) {
         return attempt;
+      } else if (attempt.outcome() == Outcome.QUEUED) {
+        continue;
       }
       boolean isDelayed = attempt.outcome() == Outcome.DELAYED;
       try {
@@ -157,7 +173,8 @@ public abstract class Contender {
     return holds(await(vital, wait));
   }
 
-  /// Frees the lock without a lock delay. It may be repeated after a lost response.
+  /// Frees the lock without a lock delay, or leaves that to the end of a fair session. It may be
+  /// repeated after a lost response.
   public void release() {
     session.distrust();
     unlock();

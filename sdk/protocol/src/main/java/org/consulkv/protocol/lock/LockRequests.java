@@ -161,6 +161,11 @@ public record LockRequests(Transport transport, Sender sender) {
     return KvCalls.delete(transport, key);
   }
 
+  /// Whether the rules of fair locks have applied to a request.
+  static boolean isFair(Response response) {
+    return response.header("X-Consul-Fair-Locks").equals("true");
+  }
+
   /// Sends a write, and returns whether it has had its effect.
   boolean write(Request request) {
     return sender.send(request, 200).text().strip().equals("true");

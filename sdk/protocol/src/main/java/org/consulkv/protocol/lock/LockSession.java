@@ -3,6 +3,7 @@ package org.consulkv.protocol.lock;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.protocol.api.SessionCalls;
 import org.consulkv.protocol.http.ClientClock;
@@ -14,6 +15,9 @@ import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.retry.Retries;
 
 /// The session of a contender, and the driver of its [Lease].
+///
+/// It asks to be self-fencing if its settings have a stop time. Servers that grant that also have
+/// the queue, so the session is then _fair_. Others ignore the request, and apply a lock delay.
 ///
 /// Threading: one thread at a time creates and renews it; any thread may read or destroy it.
 public final class LockSession {
@@ -31,13 +35,14 @@ public final class LockSession {
   private final String behavior;
   private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
   private volatile String id = "";
+  private volatile boolean isFair;
   private volatile Lease lease;
 
   /// @param behavior what the end of the session does to its keys: `release` or `delete`
   LockSession(LockRequests calls, LockRequests vital, LockSettings settings, String behavior) {
     this.calls = calls;
     this.vital = vital;
-    this.settings = settings;
+    this.settings = settings.ofSession();
     this.behavior = behavior;
     lease = Lease.closed(settings.ttl(), Duration.ofNanos(NANOSECONDS.convert(settings.ttl()) / 3));
   }
@@ -45,6 +50,22 @@ public final class LockSession {
   /// Empty until it is created.
   public String id() {
     return id;
+  }
+
+  public boolean isFair() {
+    return isFair;
+  }
+
+  boolean hasSettings(LockSettings other) {
+    return settings.equals(other.ofSession());
+  }
+
+  String token() {
+    return vital.transport().token();
+  }
+
+  boolean isFresh() {
+    return lease.state(vital.clock().nanos()) == Lease.State.FRESH;
   }
 
   Lease lease() {
@@ -58,27 +79,52 @@ public final class LockSession {
   /// Renews the session, or creates one if there is none. If that response is lost, the new session
   /// holds nothing and expires.
   public void open() {
-    if (!id.isEmpty() && renew(vital)) {
+    if (!id.isEmpty() && ((isFair && isFresh()) || renew())) {
       return;
     }
+    create(settings);
+    if (!isFair
+        && !settings.isDelaySet()
+        && !settings.lockDelay().equals(LockSettings.DEFAULT_DELAY)) {
+      vital.write(SessionCalls.destroy(vital.transport(), id));
+      create(settings.ordinary());
+    }
+  }
+
+  private void create(LockSettings wanted) {
     JsonObject body =
         new JsonObject()
             .put("Name", settings.name())
             .put("TTL", format(settings.ttl()))
-            .put("LockDelay", format(settings.lockDelay()))
             .put("Behavior", behavior);
+    if (wanted.isDelaySet()) {
+      body.put("LockDelay", format(settings.lockDelay()));
+    }
+    if (wanted.stopTime() instanceof Duration stopTime) {
+      body.put("StopTime", format(stopTime));
+    }
     body.putIfGiven("Node", settings.node());
     if (settings.nodeChecks() != null) {
       body.put("NodeChecks", settings.nodeChecks());
     }
     long sentNanos = calls.clock().nanos();
-    String created =
-        calls.sender().send(SessionCalls.create(calls.transport(), body), 200).object().text("ID");
+    Response response = calls.sender().send(SessionCalls.create(calls.transport(), body), 200);
+    String created = response.object().text("ID");
     if (created.isEmpty()) {
       throw new ClientError("the agent returned no session ID");
     }
+    begin(created, LockRequests.isFair(response), sentNanos);
+  }
+
+  private void begin(String created, boolean fair, long sentNanos) {
+    isFair = fair;
     id = created;
     lease = lease.confirmed(sentNanos);
+  }
+
+  /// @return false if the session no longer exists, or is fair and has lost its lock
+  boolean renew() {
+    return renew(vital);
   }
 
   /// @return false if the session no longer exists
@@ -116,10 +162,29 @@ public final class LockSession {
     return false;
   }
 
-  /// Frees the session's locks after their lock delay.
+  /// Frees the session's locks: at once if it is fair, so their holder must have stopped, and
+  /// otherwise after their lock delay.
   public void destroy() {
+    var _ = destroy(false);
+  }
+
+  /// @param wantsSuccessor whether to ask for a new session with the same settings
+  Optional<LockSession> destroy(boolean wantsSuccessor) {
     destroyed.complete(null);
-    vital.write(SessionCalls.destroy(vital.transport(), id));
+    long sentNanos = vital.clock().nanos();
+    Request request =
+        SessionCalls.destroy(vital.transport(), id)
+            .paramIf(isFair, "stopped", "")
+            .paramIf(isFair && wantsSuccessor, "replace", "");
+    try (Response response = vital.sender().send(request, 200)) {
+      String next = response.header("X-Consul-Next-Session");
+      if (next.isEmpty()) {
+        return Optional.empty();
+      }
+      var successor = new LockSession(calls, vital, settings, behavior);
+      successor.begin(next, true, sentNanos);
+      return Optional.of(successor);
+    }
   }
 
   /// Rounds up to milliseconds, because the API reads zero as "not set".

@@ -1,9 +1,15 @@
 package org.consulkv.protocol.lock;
 
+import java.time.Duration;
 import org.consulkv.protocol.api.KvPair;
+import org.consulkv.protocol.http.BlockingQuery;
+import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
+import org.consulkv.protocol.http.Response;
 
-/// A key that one session can hold at a time.
+/// A key that one session can hold at a time. A fair session waits in the servers' queue. Any other
+/// tries whenever it has seen the key free, as Consul's clients do.
 ///
 /// Threading: as [Contender].
 public final class Mutex extends Contender {
@@ -13,7 +19,22 @@ public final class Mutex extends Contender {
   private final String key;
 
   public Mutex(LockRequests calls, LockRequests vital, LockSettings settings, String key) {
-    super(calls, vital, settings, "release");
+    this(calls, vital, settings, key, new SpareSessions(calls.clock()));
+  }
+
+  public Mutex(
+      LockRequests calls,
+      LockRequests vital,
+      LockSettings settings,
+      String key,
+      SpareSessions spares) {
+    super(
+        calls,
+        vital,
+        settings,
+        spares
+            .take(settings, vital.transport().token())
+            .orElseGet(() -> new LockSession(calls, vital, settings, "release")));
     this.key = key;
   }
 
@@ -23,21 +44,51 @@ public final class Mutex extends Contender {
   }
 
   @Override
-  public Attempt attempt() {
-    Request acquire = calls.put(key, FLAGS, settings.value()).param("acquire", session().id());
-    if (!settings.isStrict()) {
-      calls.write(acquire.param("details", ""));
-      return inspect(query(calls).param("details", ""));
+  public Attempt attempt(Duration limit) {
+    String holder = settings.isStrict() ? lock(read(calls, query(calls))).session() : "";
+    if (session().isFair()) {
+      return queue(limit);
+    } else if (!holder.isEmpty() && !holder.equals(session().id())) {
+      return Attempt.TAKEN;
     }
-    Attempt before = inspect(query(calls));
-    if (before.outcome() != Outcome.DELAYED) {
-      return before;
-    }
-    return calls.write(acquire) ? new Attempt(Outcome.HELD, 0) : before;
+    // A key that is free after a refusal has either a lock delay, or had a holder for a moment.
+    Attempt first = send(acquisition().param("details", ""));
+    return first.outcome() == Outcome.DELAYED ? send(acquisition().param("details", "")) : first;
   }
 
-  private Attempt inspect(Request request) {
-    KvPair pair = lock(read(calls, request));
+  private Attempt queue(Duration limit) {
+    Lease lease = session().lease();
+    Duration untilDue = lease.untilDue(calls.clock().nanos());
+    Duration least = Duration.ofNanos(lease.interval().toNanos() / 10); // if renewals fail
+    Duration wait = Durations.min(limit, untilDue.compareTo(least) < 0 ? least : untilDue);
+    Request request = acquisition().flag("queue").repeatable();
+    Attempt attempt =
+        send(wait.isPositive() ? request.blocking(BlockingQuery.inQueue(wait)) : request);
+    if (attempt.isHeld() && !isHeld() && !session().renew()) {
+      throw new ClientError("the session has ended during the wait for " + key);
+    }
+    return attempt;
+  }
+
+  private Request acquisition() {
+    return calls.put(key, FLAGS, settings.value()).param("acquire", session().id());
+  }
+
+  /// Consul's agents answer without either header.
+  private Attempt send(Request acquisition) {
+    try (Response response = calls.sender().send(acquisition, 200)) {
+      String fence = response.header("X-Consul-Fence");
+      if (!fence.isEmpty()) {
+        return new Attempt(Outcome.HELD, Long.parseLong(fence));
+      } else if (LockRequests.isFair(response)) {
+        return Attempt.QUEUED;
+      }
+    }
+    return inspect();
+  }
+
+  private Attempt inspect() {
+    KvPair pair = lock(read(calls, query(calls).param("details", "")));
     if (pair.session().equals(session().id())) {
       return new Attempt(Outcome.HELD, pair.token());
     }
@@ -69,12 +120,16 @@ public final class Mutex extends Contender {
 
   @Override
   public boolean holdsKey() {
-    return only(vital.readHeld(key, session().id())).session().equals(session().id());
+    return session().isFair()
+        ? session().renew()
+        : only(vital.readHeld(key, session().id())).session().equals(session().id());
   }
 
   @Override
   void unlock() {
-    vital.write(vital.put(key, FLAGS, settings.value()).param("release", session().id()));
+    if (!session().isFair()) {
+      vital.write(vital.put(key, FLAGS, settings.value()).param("release", session().id()));
+    }
   }
 
   @Override

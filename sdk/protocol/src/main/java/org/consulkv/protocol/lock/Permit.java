@@ -1,5 +1,6 @@
 package org.consulkv.protocol.lock;
 
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +37,7 @@ public final class Permit extends Contender {
 
   public Permit(
       LockRequests calls, LockRequests vital, LockSettings settings, String prefix, long limit) {
-    super(calls, vital, settings, "delete");
+    super(calls, vital, settings, new LockSession(calls, vital, settings.ordinary(), "delete"));
     this.folder = prefix.endsWith("/") ? prefix : prefix + "/";
     this.listKey = folder + ".lock";
     this.limit = limit;
@@ -49,7 +50,7 @@ public final class Permit extends Contender {
 
   /// Starts again only if another contender has changed the list meanwhile.
   @Override
-  public Attempt attempt() {
+  public Attempt attempt(Duration unused) {
     String id = session().id();
     while (true) {
       LockRequests.Keys keys = read(calls, query(calls));
@@ -77,9 +78,6 @@ public final class Permit extends Contender {
 
   /// Writes the list with this contender, and returns its fencing number; empty after a conflict.
   private Optional<Long> enter(Holders holders) {
-    if (settings.isStrict()) {
-      return write(calls, holders, limit) ? Optional.of(0L) : Optional.empty();
-    }
     var own = new LockRequests.Held(key(), session().id(), settings.value());
     return calls
         .replaceAndRelock(listKey, holders.modifyIndex(), FLAGS, encode(holders, limit), own)

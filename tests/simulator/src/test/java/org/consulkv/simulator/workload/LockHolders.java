@@ -49,9 +49,9 @@ final class LockHolders {
       Contender.Attempt attempt =
           contender.acquire(
               caller.random().between(Duration.ofMillis(1), Duration.ofSeconds(15)),
-              () -> {
+              limit -> {
                 earlier[0] = fences.last();
-                return contender.renewAndAttempt();
+                return contender.renewAndAttempt(limit);
               });
       if (attempt.isHeld() && caller.cluster().restoreIndex() == restoreIndex) {
         long fence = attempt.fence();
@@ -89,7 +89,8 @@ final class LockHolders {
     var transport = new SimulatedTransport(caller, () -> agent).withTimeout(TIMEOUT);
     var kv = new LockRequests(transport, Request::sendExpecting);
     Duration delay = Duration.ofSeconds(caller.random().between(0, 1));
-    var settings = new LockSettings("client", TTL, delay, "locks", List.of(), "", false);
+    var settings =
+        new LockSettings("client", TTL, delay, true, null, "locks", List.of(), "", false);
     return slots == 1 ? new Mutex(kv, kv, settings, key) : new Permit(kv, kv, settings, key, slots);
   }
 

@@ -213,6 +213,9 @@ public final class KvParameters {
   static List<WriteSubject> subjects(ApiRequest request) {
     var key = new Key(request.rest());
     QueryString query = request.query();
+    if (request.head().queuesForLock()) {
+      return List.of(); // the end of its session must not wait for it
+    }
     if (query.has(Parameter.RELEASE)) {
       return WriteSubject.release(key, query.first(Parameter.RELEASE));
     }

@@ -118,12 +118,14 @@ public final class KvRoutes {
                     Parameter.PASSING_KEY)
                 .documentsHeader("X-Consul-Next-Cursor")
                 .documentsPermission("key:read")
-                .on("PUT", RouteGuard.LEFT_TO_OPERATION, KvRoutes::put, maxValueBytes)
+                .on("PUT", RouteGuard.LEFT_TO_OPERATION, this::put, maxValueBytes)
                 .describe("writeKey", "Write a key", ApiType.BOOL)
                 .takes(
                     Parameter.FLAGS,
                     Parameter.CAS,
                     Parameter.ACQUIRE,
+                    Parameter.QUEUE,
+                    Parameter.WAIT_QUEUE,
                     Parameter.RELEASE,
                     Parameter.TTL,
                     Parameter.DETAILS,
@@ -131,6 +133,7 @@ public final class KvRoutes {
                 .takes(KvParameters.BINDING)
                 .documentsBody(ApiType.BYTES)
                 .documentsHeader("X-Consul-Fence")
+                .documentsHeader("X-Consul-Fair-Locks")
                 .documentsPermission("key:write")
                 .on("DELETE", RouteGuard.LEFT_TO_OPERATION, KvRoutes::delete)
                 .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
@@ -324,7 +327,7 @@ public final class KvRoutes {
         && request.query().has(request.isWrite() ? Parameter.RELEASE : Parameter.CONSISTENT);
   }
 
-  private static void put(ApiRequest request) {
+  private void put(ApiRequest request) {
     QueryString query = request.query();
     checkReadParameters(request);
     Key key = required(request);
@@ -345,7 +348,11 @@ public final class KvRoutes {
     } else {
       write = new KvCommand.Set(key, value, flags);
     }
-    boolean reportsFence = !ttl.isZero() || query.has(Parameter.DETAILS);
+    boolean isQueued = query.isOn(Parameter.QUEUE);
+    if (isQueued && !query.has(Parameter.ACQUIRE)) {
+      throw ApiRequest.badRequest("The parameter queue needs the parameter acquire");
+    }
+    boolean reportsFence = isQueued || !ttl.isZero() || query.has(Parameter.DETAILS);
     var put =
         new KvWrites.Put(
             write,
@@ -353,11 +360,17 @@ public final class KvRoutes {
             reportsFence,
             BindingReader.fromParameters(request),
             query.first(Parameter.MESSAGE));
-    request.run(put, outcome -> answerPut(request, outcome));
+    if (isQueued) {
+      request.run(
+          LockWait.begin(request, put, reading.times()),
+          result -> answerPut(request, result.outcome(), result.isQueued()));
+    } else {
+      request.run(put, outcome -> answerPut(request, outcome, false));
+    }
   }
 
-  private static void answerPut(ApiRequest request, KvOutcome outcome) {
-    Response reply = request.reply(200);
+  private static void answerPut(ApiRequest request, KvOutcome outcome, boolean isQueued) {
+    Response reply = Headers.fairLocks(request.reply(200), isQueued);
     if (outcome instanceof KvOutcome.Acquired(long fence)) {
       reply.header(Headers.FENCE, fence);
     }

@@ -1,20 +1,25 @@
 package org.consulkv.http.keyvalue.session;
 
 import java.util.List;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequiredPath;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.RouteGuard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.server.keyvalue.session.HolderStopped;
 import org.consulkv.server.keyvalue.session.NodeChoice;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionId;
 import org.consulkv.telemetry.metrics.SampleMetric;
 
 /// `/v1/session`.
@@ -29,7 +34,8 @@ public record SessionRoutes(ReadHandler reading) {
                 .with(Route.Trait.RETRYABLE)
                 .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::create)
                 .describe("createSession", "Create a session", ApiType.CREATED)
-                .documentsBody(ApiType.SESSION),
+                .documentsBody(ApiType.SESSION)
+                .documentsHeader("X-Consul-Fair-Locks"),
             routes
                 .at("/v1/session/destroy/{id}")
                 .mayHavePriority(_ -> true)
@@ -38,7 +44,10 @@ public record SessionRoutes(ReadHandler reading) {
                         _ -> true, it -> new SessionOperations.Destroy(it.restText()).subjects()))
                 .with(Route.Trait.RETRYABLE)
                 .on("PUT", RouteGuard.DECIDED_BY_ENDPOINT, this::destroy)
-                .describe("destroySession", "End a session", ApiType.BOOL),
+                .describe("destroySession", "End a session", ApiType.BOOL)
+                .takes(Parameter.STOPPED, Parameter.REPLACE_SESSION)
+                .documentsHeader("X-Consul-Fair-Locks")
+                .documentsHeader("X-Consul-Next-Session"),
             routes
                 .at("/v1/session/renew/{id}")
                 .with(Route.Trait.HEARTBEAT, Route.Trait.REPEATABLE)
@@ -70,13 +79,32 @@ public record SessionRoutes(ReadHandler reading) {
         create ->
             request.run(
                 create,
-                id -> request.json(json -> JsonTypes.TEXT.inside("ID").write(json, id.text()))));
+                created ->
+                    request
+                        .responder()
+                        .json(
+                            Headers.fairLocks(request.reply(200), created.isSelfFencing()),
+                            json -> JsonTypes.TEXT.inside("ID").write(json, created.id().text()))));
   }
 
   private void destroy(ApiRequest request) {
-    request.run(
-        new SessionOperations.Destroy(RequiredPath.rest(request, "Missing session")),
-        _ -> request.json(json -> json.writeBoolean(true)));
+    var destroy = new SessionOperations.Destroy(RequiredPath.rest(request, "Missing session"));
+    boolean isReplaced = request.query().isOn(Parameter.REPLACE_SESSION);
+    if (request.query().isOn(Parameter.STOPPED)) {
+      request.run(new HolderStopped(destroy, isReplaced), result -> answerStopped(request, result));
+    } else if (isReplaced) {
+      throw ApiRequest.badRequest("The parameter replace needs the parameter stopped");
+    } else {
+      request.run(destroy, _ -> request.json(json -> json.writeBoolean(true)));
+    }
+  }
+
+  private static void answerStopped(ApiRequest request, HolderStopped.Result result) {
+    Response reply = Headers.fairLocks(request.reply(200), result.isApplied());
+    if (result.successor() instanceof SessionId successor) {
+      reply.header(Headers.NEXT_SESSION, successor.text());
+    }
+    request.responder().json(reply, json -> json.writeBoolean(true));
   }
 
   private void renew(ApiRequest request) {

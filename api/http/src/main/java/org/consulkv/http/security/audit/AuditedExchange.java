@@ -148,6 +148,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
           }
 
           @Override
+          public boolean needsBody() {
+            return answer.needsBody();
+          }
+
+          @Override
           public boolean waitsByDesign() {
             return answer.waitsByDesign();
           }

@@ -184,8 +184,7 @@ public final class BlockingQueries {
       return ParkedQuery.ANSWERED;
     }
     if (!hasGroup) {
-      throw new ApiException(
-          ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
+      throw tooLong();
     }
     QueryGroup<R> group =
         new QueryGroup<>(this, query, waiter.caller(), counted, snapshot.restoreIndex());
@@ -271,7 +270,34 @@ public final class BlockingQueries {
 
   /// Counts one more waiter.
   void admit(Waiter<?> waiter) {
-    if (!parked.tryReserve(waiter.caller(), 1)) {
+    admit(waiter.caller());
+  }
+
+  /// Counts a request that waits elsewhere, such as for a lock, until the result is run.
+  ///
+  /// @throws ApiException if too many queries are waiting
+  public Runnable countWaiter(CallerId caller, long bytes) {
+    long counted = bytes <= SHORT_BYTES ? 0 : bytes;
+    admit(caller);
+    if (!reserve(caller, counted)) {
+      ended(caller, 1);
+      throw tooLong();
+    }
+    return () -> {
+      ended(caller, 1);
+      if (counted > 0) {
+        memory.release(caller, counted);
+      }
+    };
+  }
+
+  private static ApiException tooLong() {
+    return new ApiException(
+        ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
+  }
+
+  private void admit(CallerId caller) {
+    if (!parked.tryReserve(caller, 1)) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS,
           "Too many blocking queries are waiting (limit " + parked.limitBytes() + ")");

@@ -85,6 +85,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     if (!keepsPermit) {
       end(action.isQuery() ? Ending.SERVED : Ending.UNMEASURED);
     }
+    CallerId caller = context.caller().id(); // a long wait must not keep the context's snapshot
     AsyncErrors.whenDone(
         outcome,
         (value, failure) -> {
@@ -97,7 +98,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
             Freshness freshness = Objects.requireNonNullElse(history.barrier(), Freshness.CURRENT);
             result.complete(new Answered<>(value, freshness));
           } else {
-            failed(pass(history, context.caller().id()), AsyncErrors.cause(failure));
+            failed(pass(history, caller), AsyncErrors.cause(failure));
           }
         });
   }

@@ -60,6 +60,15 @@ public final class Context {
     return snapshot;
   }
 
+  /// Supplies the context of a later moment, with the permissions and the state of that time. An
+  /// action that waits keeps this instead of its context, whose snapshot may hold much memory.
+  public Supplier<Context> later() {
+    Caller known = caller;
+    String sent = secret;
+    Engine server = engine;
+    return () -> new Context(known.current(), sent, server.store.snapshot(), server);
+  }
+
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
     return propose(command, "");

@@ -16,7 +16,7 @@ import org.consulkv.state.StateVersion;
 /// @param port the server port (RPC)
 /// @param taggedAddresses the addresses in the catalog: `lan`, `wan`, `lan_ipv4`, `wan_ipv4`
 /// @param serviceMeta metadata of this server's instance of the service `consul`
-/// @param sessionTtlMin `session_ttl_min`
+/// @param sessionTtlMin `session_ttl_min`; zero if it is not set
 /// @param tombstoneTtl minimum time for which a tombstone is kept
 /// @param tombstoneGranularity interval at which tombstones are removed
 /// @param holdTimeout `rpc_hold_timeout`: how long a request waits for a leader
@@ -62,7 +62,7 @@ public record ServerConfig(
         Map.of("lan", address, "lan_ipv4", address, "wan", address, "wan_ipv4", address),
         Map.of(),
         Map.of(),
-        Duration.ofSeconds(10),
+        Duration.ZERO,
         Duration.ofMinutes(15),
         Duration.ofSeconds(30),
         Duration.ofSeconds(7),

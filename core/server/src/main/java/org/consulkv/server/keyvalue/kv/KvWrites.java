@@ -177,7 +177,11 @@ public final class KvWrites {
 
     @Override
     public CompletableFuture<KvOutcome> run(Context context) {
-      return propose(context).thenApply(KvWrites::checked);
+      CompletableFuture<Outcome> outcome =
+          write instanceof KvCommand.Unlock unlock && isHeldBy(context, key(), unlock.session())
+              ? context.capability(LockQueues.class).behind(List.of(key()), () -> propose(context))
+              : propose(context);
+      return outcome.thenApply(KvWrites::checked);
     }
 
     @Override
@@ -196,10 +200,15 @@ public final class KvWrites {
             .proposer()
             .whenKeysAreFree(write, context.caller().id(), () -> propose(context));
       }
-      boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
+      return propose(context, false);
+    }
+
+    /// Proposes without regard to lock delays.
+    CompletableFuture<Outcome> propose(Context context, boolean keepsValue) {
+      boolean isPlain = ttl.isZero() && !reportsFence && binding == null && !keepsValue;
       Binding stored = binding == null ? null : confined(context, binding);
       return context.propose(
-          isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored),
+          isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored, keepsValue),
           ChangeMessage.storable(message, context.snapshot()));
     }
   }
@@ -491,7 +500,7 @@ public final class KvWrites {
     return !(checked(outcome) instanceof KvOutcome.Refused);
   }
 
-  private static KvOutcome checked(Outcome outcome) {
+  static KvOutcome checked(Outcome outcome) {
     return switch (outcome) {
       case KvOutcome known -> known;
       case Outcome.Failed failed ->

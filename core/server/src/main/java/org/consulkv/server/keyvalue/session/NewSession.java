@@ -7,21 +7,24 @@ import org.jspecify.annotations.Nullable;
 
 /// A request for a new session.
 ///
+/// @param lockDelay null if not given
 /// @param behavior `release` or `delete`; empty for `release`
 /// @param ttl a Go duration; empty if the session does not expire
 /// @param checks the deprecated field `Checks`: further ids of checks that it depends on
 /// @param nodeChecks null if the client sent `null`, which is also reported
 /// @param serviceChecks null if not given
+/// @param stopTime null unless it asks to be self-fencing
 public record NewSession(
     String node,
     String name,
-    Duration lockDelay,
+    @Nullable Duration lockDelay,
     String behavior,
     String ttl,
     List<String> checks,
     @Nullable List<String> nodeChecks,
-    @Nullable List<String> serviceChecks) {
-  /// The lock delay if the client gives none.
+    @Nullable List<String> serviceChecks,
+    @Nullable Duration stopTime) {
+  /// The lock delay of an ordinary session if the client gives none.
   public static final Duration DEFAULT_LOCK_DELAY = Duration.ofSeconds(15);
 
   /// The value of `NodeChecks` if the client gives none.
@@ -31,6 +34,19 @@ public record NewSession(
     checks = List.copyOf(checks);
     nodeChecks = nodeChecks == null ? null : List.copyOf(nodeChecks);
     serviceChecks = serviceChecks == null ? null : List.copyOf(serviceChecks);
+  }
+
+  /// An ordinary session.
+  public NewSession(
+      String node,
+      String name,
+      @Nullable Duration lockDelay,
+      String behavior,
+      String ttl,
+      List<String> checks,
+      @Nullable List<String> nodeChecks,
+      @Nullable List<String> serviceChecks) {
+    this(node, name, lockDelay, behavior, ttl, checks, nodeChecks, serviceChecks, null);
   }
 
   /// The ids of all checks that it depends on.
@@ -45,7 +61,6 @@ public record NewSession(
 
   /// A session with default values.
   public static NewSession of(String node) {
-    return new NewSession(
-        node, "", DEFAULT_LOCK_DELAY, "", "", List.of(), DEFAULT_NODE_CHECKS, null);
+    return new NewSession(node, "", null, "", "", List.of(), DEFAULT_NODE_CHECKS, null);
   }
 }

@@ -49,7 +49,8 @@ public enum NodeChoice {
         session.ttl(),
         withoutSerfHealth(session.checks()),
         session.nodeChecks() == null ? null : withoutSerfHealth(session.nodeChecks()),
-        session.serviceChecks() == null ? null : withoutSerfHealth(session.serviceChecks()));
+        session.serviceChecks() == null ? null : withoutSerfHealth(session.serviceChecks()),
+        session.stopTime());
   }
 
   /// The name of the node that [#place] chooses.

@@ -9,6 +9,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.FieldSource;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The JSON of sessions.
 public final class SessionJson {
-  /// Smaller lock delays are seconds, larger ones nanoseconds.
+  /// Smaller durations are seconds, larger ones nanoseconds.
   private static final long MIN_NANOS = 1_000;
 
   private record ServiceCheck(String id) {}
@@ -44,7 +45,11 @@ public final class SessionJson {
           .field("Checks", OMIT_EMPTY)
           .field("NodeChecks", NULLABLE)
           .field("ServiceChecks", SERVICE_CHECK.list(), NULLABLE)
+          .field("StopTime", NANOS, NULLABLE, FieldOption.OMIT_NULL, FieldOption.NO_FILTER)
           .indexes();
+
+  /// For Consul's agents and snapshots, which have only ordinary sessions.
+  public static final JsonMapping<Session> OF_CONSUL = SESSION.without("StopTime");
 
   /// The body of `PUT /v1/session/create`. Unlike other bodies, it may have unknown fields.
   public static final JsonMapping<NewSession> REQUEST =
@@ -53,10 +58,11 @@ public final class SessionJson {
           .field("NodeChecks", readBy((in, _) -> nodeChecks(in)))
           .field("Node")
           .field("Name")
-          .field("LockDelay", readBy(SessionJson::lockDelay))
+          .field("LockDelay", readBy(SessionJson::duration))
           .field("Behavior")
           .field("TTL")
           .field("ServiceChecks", SERVICE_CHECK.list())
+          .field("StopTime", readBy(SessionJson::duration))
           .lenient();
 
   private SessionJson() {}
@@ -109,10 +115,11 @@ public final class SessionJson {
     };
   }
 
-  private static Duration lockDelay(FieldSource in, String name) throws JsonDecodeException {
+  private static @Nullable Duration duration(FieldSource in, String name)
+      throws JsonDecodeException {
     if (in.loose(name) instanceof Number number && Math.abs(number.doubleValue()) < MIN_NANOS) {
       return Duration.ofSeconds(number.longValue());
     }
-    return Objects.requireNonNullElse(in.looseDuration(name), NewSession.DEFAULT_LOCK_DELAY);
+    return in.looseDuration(name);
   }
 }

@@ -29,7 +29,7 @@ public final class SessionOperations {
 
   /// Creates a session. Its TTL starts when the command has been applied.
   public record Create(NewSession session, NodeChoice choice)
-      implements RetryableAction<SessionId> {
+      implements RetryableAction<SessionOutcome.Created> {
     public Create(NewSession session) {
       this(session, NodeChoice.GIVEN);
     }
@@ -51,22 +51,23 @@ public final class SessionOperations {
     }
 
     @Override
-    public CompletableFuture<SessionId> run(Context context) {
+    public CompletableFuture<SessionOutcome.Created> run(Context context) {
       AuditTrail audit = context.caller().audit();
       NewSession placed = choice.place(session, context.snapshot());
       return context
           .capability(Sessions.class)
           .create(placed, context.caller(), context.proposer())
-          .thenApply(id -> {
-            audit.concerns(() -> List.of("node:" + placed.node(), "session:" + id.text()));
-            return id;
+          .thenApply(created -> {
+            audit.concerns(
+                () -> List.of("node:" + placed.node(), "session:" + created.id().text()));
+            return created;
           });
     }
 
     /// The timer needs no start, because each leader starts those of all sessions.
     @Override
-    public SessionId resultOf(Outcome outcome, Context context) {
-      return Sessions.expect(outcome, SessionOutcome.Created.class).id();
+    public SessionOutcome.Created resultOf(Outcome outcome, Context context) {
+      return Sessions.expect(outcome, SessionOutcome.Created.class);
     }
   }
 

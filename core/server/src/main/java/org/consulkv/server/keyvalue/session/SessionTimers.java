@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consulkv.base.time.Durations;
 import org.consulkv.limits.expiry.ExpiryGuard;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Invalidates sessions that are not renewed in time: after twice their TTL, measured on the leader
+/// Invalidates sessions that are not renewed in time: after their lifetime, measured on the leader
 /// from the creation, the last renewal, or the time at which this server became the leader. The
 /// [ExpiryGuard] extends that time.
 ///
@@ -27,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /// Threading: guarded by its own lock, which is not held while a session is being destroyed.
 final class SessionTimers {
   private static final Logger LOG = LoggerFactory.getLogger(SessionTimers.class);
-  private static final int TTL_MULTIPLIER = 2;
   private static final int ATTEMPTS = 6;
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(3));
@@ -39,13 +37,15 @@ final class SessionTimers {
 
   private static final class Deadline {
     private final SessionId id;
-    private final Duration ttl;
+    private final Duration lifetime;
+    private final boolean outlastsSession;
     private @Nullable Scheduled scheduled;
     private boolean expired;
 
-    Deadline(SessionId id, Duration ttl) {
+    Deadline(SessionId id, Duration lifetime, boolean outlastsSession) {
       this.id = id;
-      this.ttl = ttl;
+      this.lifetime = lifetime;
+      this.outlastsSession = outlastsSession;
     }
   }
 
@@ -59,8 +59,9 @@ final class SessionTimers {
 
   /// Gives the session its full time from now on.
   ///
+  /// @param outlastsSession whether the deadline still matters after the session has [#ended]
   /// @return false if it has already expired and is being destroyed, so that it cannot be renewed
-  synchronized boolean restart(SessionId id, Duration ttl) {
+  synchronized boolean restart(SessionId id, Duration lifetime, boolean outlastsSession) {
     Deadline known = deadlines.get(id);
     if (known != null && known.expired) {
       return false;
@@ -68,13 +69,20 @@ final class SessionTimers {
     if (known != null && known.scheduled != null) {
       known.scheduled.cancel();
     }
-    Deadline deadline = new Deadline(id, ttl);
+    Deadline deadline = new Deadline(id, lifetime, outlastsSession);
     deadlines.put(id, deadline);
     schedule(deadline);
     return true;
   }
 
-  /// Removes the timer of a session that does not exist any more.
+  /// Removes the timer of a session that does not exist any more, unless it outlasts that.
+  synchronized void ended(SessionId id) {
+    Deadline deadline = deadlines.get(id);
+    if (deadline != null && !deadline.outlastsSession) {
+      stop(id);
+    }
+  }
+
   synchronized void stop(SessionId id) {
     Deadline deadline = deadlines.remove(id);
     if (deadline != null && deadline.scheduled != null) {
@@ -101,8 +109,7 @@ final class SessionTimers {
   }
 
   private void schedule(Deadline deadline) {
-    deadline.scheduled =
-        ttlTimers.after(Durations.multiply(deadline.ttl, TTL_MULTIPLIER), () -> expire(deadline));
+    deadline.scheduled = ttlTimers.after(deadline.lifetime, () -> expire(deadline));
   }
 
   private void expire(Deadline deadline) {
@@ -112,7 +119,6 @@ final class SessionTimers {
       }
       deadline.expired = true;
     }
-    LOG.atInfo().addKeyValue("session", deadline.id).log("Session TTL expired");
     tryToDestroy(deadline, 1);
   }
 
@@ -121,14 +127,14 @@ final class SessionTimers {
         AsyncErrors.attempt(() -> destroy.apply(deadline.id)),
         (_, failure) -> {
           if (failure == null) {
-            ended(deadline);
+            destroyed(deadline);
           } else {
             failed(deadline, attempt, failure);
           }
         });
   }
 
-  private synchronized void ended(Deadline deadline) {
+  private synchronized void destroyed(Deadline deadline) {
     deadlines.remove(deadline.id, deadline);
   }
 

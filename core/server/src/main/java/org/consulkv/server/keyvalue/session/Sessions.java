@@ -19,6 +19,7 @@ import org.consulkv.server.engine.settings.ServerObserver.Operation;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.agentless.AgentlessNode;
+import org.consulkv.state.kv.RevokedLock;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
@@ -26,12 +27,19 @@ import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOutcome;
 import org.consulkv.state.session.SessionOwner;
 import org.consulkv.state.session.SessionQueries;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates, renews and destroys sessions. Ids are random and expiry depends on the leader's clock,
 /// so both are decided here and not when a command is applied.
 ///
+/// The timer of a self-fencing session keeps running if anybody but its holder ends it. Its expiry
+/// then frees the session's [RevokedLock]s.
+///
 /// Threading: thread-safe.
 public final class Sessions {
+  private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+
   /// Interval at which the leader looks for sessions without a timer.
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
@@ -70,23 +78,24 @@ public final class Sessions {
 
   /// Creates a session. Its TTL starts when the command has been applied.
   ///
-  /// @return the id; fails with an [ApiException]
-  public CompletableFuture<SessionId> create(
+  /// @return fails with an [ApiException]
+  public CompletableFuture<SessionOutcome.Created> create(
       NewSession request, Caller caller, CommandProposer proposer) {
     boolean isVirtual = AgentlessNode.hasName(request.node());
     SessionOwner owner = SessionPermissions.asOwner(caller, isVirtual).orElse(null);
     Session session;
     try {
-      session = SessionValidator.check(request, unusedId(), owner, minTtl);
+      session =
+          SessionValidator.check(request, unusedId(), owner, minTtl, snapshots.get().version());
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
     return proposer
         .propose(new SessionCommand.Create(session, isVirtual ? datacenter : ""), caller.id())
         .thenApply(outcome -> {
-          var _ = expect(outcome, SessionOutcome.Created.class);
+          SessionOutcome.Created created = expect(outcome, SessionOutcome.Created.class);
           restart(session);
-          return session.id();
+          return created;
         });
   }
 
@@ -103,15 +112,41 @@ public final class Sessions {
         parsed.get(), proposer.propose(new SessionCommand.Destroy(parsed.get()), caller));
   }
 
+  /// Destroys a session as [HolderStopped] describes.
+  CompletableFuture<Outcome> stopped(
+      SessionId id, boolean isReplaced, Caller caller, CommandProposer proposer) {
+    Session successor =
+        find(id).filter(_ -> isReplaced).map(old -> successor(old, caller)).orElse(null);
+    return proposer
+        .propose(new SessionCommand.Destroy(id, false, true, successor), caller.id())
+        .thenApply(outcome -> {
+          timers.stop(id);
+          if (successor != null && outcome instanceof SessionOutcome.Created) {
+            restart(successor);
+          }
+          return outcome;
+        });
+  }
+
+  private Session successor(Session old, Caller caller) {
+    return old.successor(
+        unusedId(),
+        SessionPermissions.asOwner(caller, AgentlessNode.hasName(old.node())).orElse(null));
+  }
+
   /// Restarts the TTL of a session. Call it on the leader, after a read barrier.
   ///
   /// @param id as the client wrote it
-  /// @return the session; empty if it does not exist or has expired
+  /// @return the session; empty if it does not exist, has expired, or has lost a lock that waits
+  ///   for its deadline
   public Optional<Session> renew(String id) {
     SessionId parsed =
         SessionId.parse(id)
             .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, SessionId.MALFORMED));
-    return find(parsed).filter(this::restart);
+    // It may have expired, and lost its timer, between the first two steps.
+    return find(parsed)
+        .filter(session -> RevokedLock.of(snapshots.get(), parsed).isEmpty() && restart(session))
+        .flatMap(_ -> find(parsed));
   }
 
   /// Starts the timers when this server becomes the leader, and after a restore. Every session gets
@@ -142,7 +177,7 @@ public final class Sessions {
     sweep.stop();
     timing = leads && !suspended;
     if (timing) {
-      all().forEach(this::restart);
+      sweep();
       sweep.startAfter(SWEEP_INTERVAL);
     }
   }
@@ -159,6 +194,11 @@ public final class Sessions {
         restart(session);
       }
     }
+    for (RevokedLock lock : snapshots.get().rows(RevokedLock.TABLE).toList()) {
+      if (!timers.has(lock.session())) {
+        restart(lock.session(), lock.lifetime(), true);
+      }
+    }
   }
 
   private List<Session> all() {
@@ -167,11 +207,17 @@ public final class Sessions {
 
   /// Forgets a session that does not exist any more.
   public void ended(SessionId id) {
-    timers.stop(id);
+    timers.ended(id);
   }
 
   /// Destroys a session whose TTL has expired.
   private CompletableFuture<?> expire(SessionId id) {
+    Snapshot state = snapshots.get();
+    if (SessionQueries.info(state, WatchSet.NONE, id).value().isPresent()) {
+      LOG.atInfo().addKeyValue("session", id).log("Session TTL expired");
+    } else if (RevokedLock.of(state, id).isEmpty() && state.reservation() == null) {
+      return CompletableFuture.completedFuture(null);
+    }
     Runnable ended = observer.started(Operation.EXPIRE_SESSION);
     return destroyed(id, writes.proposeAsLeader(new SessionCommand.Destroy(id, true)))
         .thenRun(ended);
@@ -180,18 +226,21 @@ public final class Sessions {
   private CompletableFuture<Void> destroyed(SessionId id, CompletableFuture<Outcome> answer) {
     return answer.thenAccept(outcome -> {
       var _ = expect(outcome, SessionOutcome.Destroyed.class);
-      timers.stop(id);
+      timers.ended(id);
     });
   }
 
   private boolean restart(Session session) {
-    Duration ttl = SessionValidator.ttl(session);
-    if (ttl.isZero() || !timing) {
+    return restart(session.id(), session.lifetime(), session.isSelfFencing());
+  }
+
+  private boolean restart(SessionId id, Duration lifetime, boolean isSelfFencing) {
+    if (lifetime.isZero() || !timing) {
       return true;
     }
-    boolean restarted = timers.restart(session.id(), ttl);
+    boolean restarted = timers.restart(id, lifetime, isSelfFencing);
     if (!timing) {
-      timers.stop(session.id()); // leadership was lost meanwhile
+      timers.stop(id); // leadership was lost meanwhile
     }
     return restarted;
   }

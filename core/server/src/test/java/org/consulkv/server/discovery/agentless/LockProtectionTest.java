@@ -199,7 +199,7 @@ class LockProtectionTest {
     cluster.start("a", Duration.ZERO);
     node.time.advance(Duration.ofSeconds(1));
     var session = new NewSession(NAME, "", Duration.ZERO, "", "1h", List.of("a"), List.of(), null);
-    return run(caller, new SessionOperations.Create(session)).join().text();
+    return run(caller, new SessionOperations.Create(session)).join().id().text();
   }
 
   private <R> CompletableFuture<R> run(Caller caller, Action<R> action) {

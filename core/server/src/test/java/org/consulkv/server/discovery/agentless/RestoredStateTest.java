@@ -67,12 +67,12 @@ class RestoredStateTest {
   @ValueSource(ints = {15, 25})
   void aSessionEndsAfterTwiceItsTtl(int seconds) throws IOException {
     var session = new NewSession("node1", "", ZERO, "", "10s", List.of(), List.of(), List.of());
-    var id =
+    var created =
         node.server
             .capability(Sessions.class)
             .create(session, Caller.SYSTEM, node.server.writes())
             .join();
-    assertThat(node.lock("lock", id.text())).isTrue();
+    assertThat(node.lock("lock", created.id().text())).isTrue();
 
     saveAndRestoreAfter(ofSeconds(seconds));
 

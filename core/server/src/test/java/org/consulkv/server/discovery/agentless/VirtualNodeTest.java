@@ -44,6 +44,6 @@ class VirtualNodeTest {
   private static String createSession(TestServer node) {
     var session =
         new NewSession(AgentlessNode.NAME, "", Duration.ZERO, "", "1h", List.of(), List.of(), null);
-    return node.run(new SessionOperations.Create(session)).join().text();
+    return node.run(new SessionOperations.Create(session)).join().id().text();
   }
 }

@@ -184,6 +184,7 @@ class ReservationWaitTest {
     return sessions
         .create(NewSession.of("node1"), Caller.SYSTEM, node.server.writes())
         .join()
+        .id()
         .text();
   }
 

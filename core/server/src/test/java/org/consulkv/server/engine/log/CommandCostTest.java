@@ -81,7 +81,8 @@ class CommandCostTest {
         node.server
             .capability(Sessions.class)
             .create(ASKED, Caller.SYSTEM, node.server.writes())
-            .join();
+            .join()
+            .id();
     var destroy = new SessionCommand.Destroy(session);
     var deregister = new CatalogCommand.Deregister("node1", "", "");
     assertThat(List.of(cost(destroy), cost(deregister))).allMatch(cost -> cost < 10);
@@ -100,7 +101,8 @@ class CommandCostTest {
         node.server
             .capability(Sessions.class)
             .create(asked, Caller.SYSTEM, node.server.writes())
-            .join();
+            .join()
+            .id();
     IntStream.range(0, COSTLY).forEach(i -> node.lock("lock/" + i, session.text()));
 
     assertThat(endingCheck("held")).allMatch(command -> cost(command) == COSTLY);

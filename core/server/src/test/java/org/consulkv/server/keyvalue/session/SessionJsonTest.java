@@ -21,14 +21,14 @@ class SessionJsonTest {
             Map.entry("1000", Duration.ofNanos(1_000)),
             Map.entry("20000000000", Duration.ofSeconds(20)),
             Map.entry("\"0s\"", Duration.ZERO),
-            Map.entry("\"1m1s\"", Duration.ofSeconds(61)),
-            Map.entry("null", NewSession.DEFAULT_LOCK_DELAY));
+            Map.entry("\"1m1s\"", Duration.ofSeconds(61)));
     for (Map.Entry<String, Duration> one : delays.entrySet()) {
       assertThat(read("{\"LockDelay\": " + one.getKey() + "}").lockDelay())
           .as(one.getKey())
           .isEqualTo(one.getValue());
     }
-    assertThat(read("{}").lockDelay()).isEqualTo(NewSession.DEFAULT_LOCK_DELAY);
+    assertThat(read("{}").lockDelay()).isNull();
+    assertThat(read("{\"LockDelay\": null}").lockDelay()).isNull();
     for (String malformed : List.of("\"\"", "\"15\"", "\"s\"", "\"1 s\"")) {
       assertThatThrownBy(() -> read("{\"LockDelay\": " + malformed + "}"))
           .as(malformed)

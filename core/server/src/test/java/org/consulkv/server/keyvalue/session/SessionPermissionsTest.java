@@ -142,7 +142,7 @@ class SessionPermissionsTest {
   void leavesTheSessionsOfAgentsToThePermissionForTheirNode() {
     Rule ofNode = Rule.exact(SESSION, "node1", WRITE);
     var create = new SessionOperations.Create(NewSession.of("node1"));
-    String session = run(caller("web", ofNode, service("web")), create).join().text();
+    String session = run(caller("web", ofNode, service("web")), create).join().id().text();
 
     assertPermitted(caller("db", ofNode, service("db"), SHARED_KEYS), session);
   }
@@ -151,7 +151,7 @@ class SessionPermissionsTest {
   @ValueSource(strings = {"node1", AgentlessNode.NAME})
   void destroyingNeedsTheKeysThatTheSessionHolds(String host) {
     Caller web = caller("web", ALL_SESSIONS, keys("locks/web/"));
-    String session = run(web, createOn(host, "")).join().text();
+    String session = run(web, createOn(host, "")).join().id().text();
     assertThat(run(web, lock("locks/web/a", session))).isCompleted();
     var destroy = new SessionOperations.Destroy(session);
 
@@ -165,7 +165,7 @@ class SessionPermissionsTest {
   @Test
   void aLockOfAnotherTeamDoesNotKeepTheCreatorFromDestroyingItsSession() {
     Caller web = caller("web", ALL_SESSIONS, keys("locks/web/"));
-    String session = run(web, createOn("node1", "")).join().text();
+    String session = run(web, createOn("node1", "")).join().id().text();
     assertThat(run(caller("db", keys("locks/db/")), lock("locks/db/a", session))).isCompleted();
 
     assertThat(run(web, new SessionOperations.Destroy(session))).isCompleted();
@@ -248,7 +248,7 @@ class SessionPermissionsTest {
   private String create(Caller caller) {
     var session =
         new NewSession(AgentlessNode.NAME, "", Duration.ZERO, "", "1h", List.of(), List.of(), null);
-    return run(caller, new SessionOperations.Create(session)).join().text();
+    return run(caller, new SessionOperations.Create(session)).join().id().text();
   }
 
   private <R> CompletableFuture<R> run(Caller caller, Action<R> action) {

@@ -21,7 +21,7 @@ class SessionRestoreTest {
   void expireAfterARestore() throws IOException {
     var session =
         new NewSession("node1", "", Duration.ZERO, "", "10s", List.of(), List.of(), List.of());
-    var id =
+    var created =
         node.server
             .capability(Sessions.class)
             .create(session, Caller.SYSTEM, node.server.writes())
@@ -30,7 +30,7 @@ class SessionRestoreTest {
     node.store.capture().writeTo(image);
     node.server
         .capability(Sessions.class)
-        .destroy(id.text(), CallerId.SYSTEM, node.server.writes())
+        .destroy(created.id().text(), CallerId.SYSTEM, node.server.writes())
         .join();
     node.store.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(sessions()).isEqualTo(1);

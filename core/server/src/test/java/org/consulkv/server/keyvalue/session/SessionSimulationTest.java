@@ -65,6 +65,7 @@ class SessionSimulationTest {
             .capability(Sessions.class)
             .create(asked, Caller.SYSTEM, node.server.writes())
             .join()
+            .id()
             .text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));
   }

@@ -25,7 +25,7 @@ class SessionTimersTest {
 
   @Test
   void expireASessionAfterTwiceItsTtl() {
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     time.advance(TTL.multipliedBy(2).minusNanos(1));
     assertThat(ended).isEmpty();
     time.advance(Duration.ofNanos(1));
@@ -35,10 +35,10 @@ class SessionTimersTest {
 
   @Test
   void keepASessionThatIsRenewed() {
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     for (int i = 0; i < 100; i++) {
       time.advance(Duration.ofSeconds(19));
-      assertThat(timers.restart(ID, TTL)).isTrue();
+      assertThat(timers.restart(ID, TTL.multipliedBy(2), false)).isTrue();
     }
     assertThat(ended).isEmpty();
     assertThat(time.pending()).isEqualTo(1);
@@ -46,7 +46,7 @@ class SessionTimersTest {
 
   @Test
   void ignoreASessionThatWasDestroyed() {
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     timers.stop(ID);
     time.advance(Duration.ofDays(1));
     assertThat(ended).isEmpty();
@@ -55,7 +55,7 @@ class SessionTimersTest {
 
   @Test
   void stopWhenAnotherServerLeads() {
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     timers.stopAll();
     time.advance(Duration.ofDays(1));
     assertThat(ended).isEmpty();
@@ -64,7 +64,7 @@ class SessionTimersTest {
   @Test
   void retryWhenTheLogRefuses() {
     logFails = true;
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     time.advance(Duration.ofSeconds(20));
     assertThat(ended).hasSize(1);
     time.advance(Duration.ofSeconds(10));
@@ -81,7 +81,7 @@ class SessionTimersTest {
   @Test
   void restartTheTtlAfterSixFailedAttempts() {
     logFails = true;
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     time.advance(Duration.ofSeconds(20 + 10 + 20 + 40 + 80 + 160));
     assertThat(ended).hasSize(6);
     time.advance(Duration.ofSeconds(19));
@@ -93,9 +93,9 @@ class SessionTimersTest {
   @Test
   void doNotRenewAnExpiredSession() {
     logFails = true;
-    timers.restart(ID, TTL);
+    timers.restart(ID, TTL.multipliedBy(2), false);
     time.advance(Duration.ofSeconds(20));
-    assertThat(timers.restart(ID, TTL)).isFalse();
+    assertThat(timers.restart(ID, TTL.multipliedBy(2), false)).isFalse();
   }
 
   private CompletableFuture<?> end(SessionId id) {

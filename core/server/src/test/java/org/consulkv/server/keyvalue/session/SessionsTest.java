@@ -206,7 +206,9 @@ class SessionsTest {
   private CompletableFuture<String> createFuture(String ttl, String behavior, Duration lockDelay) {
     var asked =
         new NewSession("node1", "s", lockDelay, behavior, ttl, List.of(), List.of(), List.of());
-    return sessions.create(asked, Caller.SYSTEM, node.server.writes()).thenApply(Object::toString);
+    return sessions
+        .create(asked, Caller.SYSTEM, node.server.writes())
+        .thenApply(it -> it.id().text());
   }
 
   private List<String> alive() {

@@ -109,6 +109,7 @@ class TransactionsTest {
         .capability(Sessions.class)
         .create(asked, Caller.SYSTEM, node.server.writes())
         .join()
+        .id()
         .text();
   }
 

@@ -42,7 +42,7 @@ import tools.jackson.databind.node.StringNode;
 final class KvMethods {
   private static final Writer<List<Key>> ALL_KEYS = KvJson::keys;
   private static final Writer<List<Key>> KEYS = Answer.nilIfEmpty(ALL_KEYS);
-  private static final Writer<List<Session>> SESSIONS = SessionJson.SESSION.list()::write;
+  private static final Writer<List<Session>> SESSIONS = SessionJson.OF_CONSUL.list()::write;
 
   /// Consul's agents send neither field.
   private static final TxnBody.Extensions NO_EXTENSIONS =
@@ -202,7 +202,7 @@ final class KvMethods {
                 withoutDefaults(session),
                 fields -> SessionJson.REQUEST.readOver(NewSession.of(call.node("")), fields));
         yield call.run(new SessionOperations.Create(wanted))
-            .thenApply(id -> StringNode.valueOf(id.text()));
+            .thenApply(created -> StringNode.valueOf(created.id().text()));
       }
       case "destroy" ->
           call.run(new SessionOperations.Destroy(Call.required(session.path("ID"), "Session.ID")))

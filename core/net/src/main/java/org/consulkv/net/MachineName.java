@@ -1,4 +1,4 @@
-package org.consulkv.base.net;
+package org.consulkv.net;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -6,7 +6,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.consulkv.net.NameCache;
 
 /// The host name of this machine or container.
 public final class MachineName {
