@@ -65,7 +65,10 @@ class LockOutageTest {
     consul.servers().stop(0);
     first.close();
     consul.servers().restart(0);
-    acquire(kind, consul.client()).close();
+    try (ConsulClient next = client(Duration.ofSeconds(40))) {
+      acquire(kind, next).close();
+    }
+    client.close(); // its release has prepared a session
     Await.until(() -> sessions() == 0);
   }
 

@@ -45,7 +45,58 @@ class LocksTest {
     }
     assertThat(client.kv().getText("count")).contains("x".repeat(12));
     assertThat(fences).isSorted().doesNotHaveDuplicates();
+    assertThat(sessions(client)).as("one prepared for each thread").isLessThanOrEqualTo(4);
+  }
+
+  @Test
+  void aFreeLockTakesTwoWritesAndLeavesNothing(TestCluster consul, ConsulClient client)
+      throws Exception {
+    try (ConsulClient own = ConsulClient.of(consul.address())) {
+      long[] fences = new long[3];
+      for (int i = 0; i < fences.length; i++) {
+        try (FencedLock lock = own.locks().acquire("lock")) {
+          fences[i] = lock.fence();
+        }
+      }
+      assertThat(fences[2] - fences[1]).as("commands between two acquisitions").isEqualTo(2);
+    }
     assertThat(sessions(client)).isZero();
+    assertThat(client.kv().getText("lock")).isEmpty();
+  }
+
+  @Test
+  void aLockKeepsTheValueOfItsKey(ConsulClient client) throws Exception {
+    client.kv().put("lock", "data");
+    client.locks().acquire("lock").close();
+    assertThat(client.kv().getText("lock")).contains("data");
+  }
+
+  @Test
+  void replacesAPreparedSessionThatHasEnded(ConsulClient client) throws Exception {
+    client.locks().acquire("lock").close();
+    String prepared = client.request("GET", "/v1/session/list", "").split("\"", -1)[3];
+    client.request("PUT", "/v1/session/destroy/" + prepared, "");
+
+    assertThat(client.locks().tryAcquire("lock", Duration.ZERO)).isPresent();
+  }
+
+  @Test
+  void aDeletedLockIsFreeOnlyWhenItsHolderHasClosedIt(ConsulClient client) throws Exception {
+    FencedLock former = client.locks().acquire("lock");
+    client.kv().delete("lock");
+    assertThat(former.ended().get().isHeld()).isFalse();
+    assertThat(client.locks().tryAcquire("lock", Duration.ofMillis(100))).isEmpty();
+
+    former.close();
+
+    assertThat(client.locks().tryAcquire("lock", Duration.ZERO)).isPresent();
+  }
+
+  @Test
+  void namesASessionWithoutArguments() {
+    assertThat(SessionName.of("/opt/orders.jar --password=x", "web1"))
+        .isEqualTo("orders.jar on web1");
+    assertThat(SessionName.of("", "web1")).isEqualTo("java on web1");
   }
 
   @Test

@@ -47,6 +47,7 @@ class LockTest {
   void stopsTheProgramIfEveryConfirmationIsRefusedUntilTheLeaseEnds() {
     String held =
         "[{\"Key\":\"job/.lock\",\"Flags\":" + FLAGS + ",\"Session\":\"s1\",\"ModifyIndex\":5}]";
+    agent.on(ACQUIRE, 200, "true", FENCE);
     agent.on(READ, 200, held, INDEX).on(WATCH, 429, "limited").otherwise(429, "limited");
     agent.on(READ, 200, held, INDEX).on(READ, 429, "limited");
 
@@ -59,6 +60,7 @@ class LockTest {
   void keepsTheLockWhileAnOverloadRefusesItsWaits() {
     String[] overloaded = {"X-Consul-Error-Kind: overloaded", "Retry-After: 1"};
     String held = heldBy("s1").replace("[", "").replace("]", "");
+    agent.on(ACQUIRE, 200, "true", FENCE);
     agent.on(READ, 200, heldBy("s1"), INDEX).on(READ, 200, heldBy("s1"), INDEX);
     agent.on(READ, 503, "busy", overloaded).on(WATCH, 503, "busy", overloaded);
     agent.on("PUT /v1/txn?consistent=", 200, "{\"Results\":[{\"KV\":" + held + "}]}");

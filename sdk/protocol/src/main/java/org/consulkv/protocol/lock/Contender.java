@@ -93,7 +93,7 @@ public abstract class Contender {
       return attempt(limit);
     } catch (ClientError e) {
       // A fair session is not renewed for each attempt, so it may have ended unnoticed.
-      if (!session.isFair() || e.isTransient() || session.renew()) {
+      if (!session.isFair() || e.status() != 500 || session.renew()) {
         throw e;
       }
       session.open();

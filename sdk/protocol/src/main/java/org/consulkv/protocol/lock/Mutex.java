@@ -61,7 +61,7 @@ public final class Mutex extends Contender {
     Duration untilDue = lease.untilDue(calls.clock().nanos());
     Duration least = Duration.ofNanos(lease.interval().toNanos() / 10); // if renewals fail
     Duration wait = Durations.min(limit, untilDue.compareTo(least) < 0 ? least : untilDue);
-    Request request = acquisition().flag("queue").repeatable();
+    Request request = acquisition().param("queue", "").repeatable();
     Attempt attempt =
         send(wait.isPositive() ? request.blocking(BlockingQuery.inQueue(wait)) : request);
     if (attempt.isHeld() && !isHeld() && !session().renew()) {
