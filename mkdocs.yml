@@ -51,6 +51,7 @@ nav:
       - Guarantees and consistency: guides/guarantees.md
   - Connect applications:
       - Java: guides/jvm.md
+      - Coordinate workers: guides/coordination.md
       - Other languages: guides/languages.md
       - Integrations: guides/integrations.md
   - Deploy:

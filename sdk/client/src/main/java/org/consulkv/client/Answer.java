@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.http.FailureKind;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 import org.consulkv.protocol.json.JsonError;
@@ -57,6 +58,17 @@ final class Answer {
   void requireOk() {
     if (status() / 100 != 2) {
       throw ConsulException.of(response.unexpected());
+    }
+  }
+
+  /// Throws if the ACLs have rolled back a transaction, whose status is then that of a conflict.
+  void requirePermitted() {
+    Request request = response.request();
+    ClientError error =
+        ClientError.ofResponse(
+            request.path(), status(), response::header, new String(body(), UTF_8));
+    if (error.kind() == FailureKind.FORBIDDEN) {
+      throw ConsulException.of(error.ofCall(request.describe()));
     }
   }
 

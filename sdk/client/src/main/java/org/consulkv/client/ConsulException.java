@@ -32,7 +32,7 @@ public final class ConsulException extends RuntimeException {
     CONNECTION_LOST,
     /// The thread was interrupted, and its interrupt status is set. A write may have been applied.
     INTERRUPTED,
-    /// The token is unknown or lacks a permission: status 401 or 403.
+    /// The token is unknown or lacks a permission: status 401 or 403, or 409 for a transaction.
     DENIED,
     /// The agent refused the request with another status below 500. After status 429, nothing was
     /// changed, and the client has repeated the request for as long as its timeout allowed.
@@ -57,6 +57,9 @@ public final class ConsulException extends RuntimeException {
   /// The same failure as the protocols classify it.
   private final ClientError error;
 
+  /// Whether the library knows that the call has changed nothing, whatever its kind suggests.
+  private final boolean isWithoutEffect;
+
   /// For a failure that the library finds itself.
   ConsulException(Kind kind, String message, @Nullable Throwable cause) {
     this(
@@ -72,7 +75,17 @@ public final class ConsulException extends RuntimeException {
   }
 
   private ConsulException(Kind kind, String message, @Nullable Throwable cause, ClientError error) {
+    this(kind, message, cause, error, false);
+  }
+
+  private ConsulException(
+      Kind kind,
+      String message,
+      @Nullable Throwable cause,
+      ClientError error,
+      boolean isWithoutEffect) {
     super(message, cause);
+    this.isWithoutEffect = isWithoutEffect;
     this.kind = kind;
     this.error = error;
   }
@@ -92,7 +105,7 @@ public final class ConsulException extends RuntimeException {
   }
 
   private static Kind kindOf(ClientError error) {
-    if (error.status() == 401 || error.status() == 403) {
+    if (error.status() == 401 || error.status() == 403 || error.kind() == FailureKind.FORBIDDEN) {
       return Kind.DENIED;
     } else if (error.status() > 0) {
       return error.status() < 500 ? Kind.REFUSED : Kind.SERVER_ERROR;
@@ -118,6 +131,11 @@ public final class ConsulException extends RuntimeException {
     return new ConsulException(kind, reaction + ": " + getMessage(), this, error);
   }
 
+  /// Returns this error for a call that has certainly changed nothing.
+  ConsulException withoutEffect() {
+    return new ConsulException(kind, String.valueOf(getMessage()), this, error, true);
+  }
+
   /// Whether a write may have been applied, or may still be. If not, it is safe to repeat. This
   /// covers all agents that the client has tried. Consul does not report it, so it is true for each
   /// of its errors with status 500 or above.
@@ -129,7 +147,9 @@ public final class ConsulException extends RuntimeException {
   }
 
   private boolean mayHaveAppliedHere() {
-    if (getCause() instanceof ConsulException explained && explained.mayHaveApplied()) {
+    if (isWithoutEffect) {
+      return false;
+    } else if (getCause() instanceof ConsulException explained && explained.mayHaveApplied()) {
       return true;
     } else if (!error.effect().isEmpty()) {
       return !error.effect().equals("none");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.protocol.agents.Agents;
 import org.consulkv.protocol.api.KvCalls;
@@ -62,7 +63,7 @@ public final class Kv {
   }
 
   /// Sends a write with the message.
-  private Answer write(Request request) {
+  Answer write(Request request) {
     return Answer.to(request.paramIfGiven("message", message));
   }
 
@@ -100,6 +101,28 @@ public final class Kv {
   /// @throws IllegalStateException if the client is closed
   public List<KvEntry> list(String prefix) {
     return reads.get(reads.tree(prefix)).list(KvEntry::new);
+  }
+
+  /// Returns a page of the entries whose keys start with the prefix. Consul does not support this.
+  ///
+  /// It omits keys that the token may not read. Blocks for up to the client's timeout. In an outage
+  /// it throws, unless an agent can answer with [Consistency#STALE].
+  ///
+  /// @param limit the most entries on the page
+  /// @param cursor empty for the first page, and then the [KvPage#nextCursor] of the previous one
+  /// @throws ConsulException if the read fails or is denied, with status 410 if the cursor is from
+  ///   before a restore, and with the kind `UNSUPPORTED` on Consul
+  /// @throws IllegalArgumentException if the prefix is invalid, or the limit is not positive
+  /// @throws IllegalStateException if the client is closed
+  public KvPage list(String prefix, int limit, String cursor) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be positive, not " + limit);
+    }
+    Request read =
+        reads.tree(prefix).param("limit", Integer.toString(limit)).paramIfGiven("cursor", cursor);
+    Answer page = reads.requiring("lists with a limit").get(read);
+    String next = page.response().header("X-Consul-Next-Cursor");
+    return new KvPage(page.list(KvEntry::new), Optional.of(next).filter(it -> !it.isEmpty()));
   }
 
   /// Returns the keys that start with the prefix, in order.
@@ -179,8 +202,63 @@ public final class Kv {
   /// @throws IllegalArgumentException if the key is invalid
   /// @throws IllegalStateException if the client is closed
   public boolean compareAndSet(String key, long modifyIndex, String value) {
-    Request put = KvCalls.put(transport, validKey(key), value.getBytes(UTF_8), 0);
-    return write(put.param("cas", Long.toString(modifyIndex))).isTrue();
+    return compareAndSet(key, modifyIndex, value.getBytes(UTF_8));
+  }
+
+  /// Like [#compareAndSet(String, long, String)], for bytes.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
+  ///
+  /// @param modifyIndex [KvEntry#modifyIndex] as you read it, or 0 if the key must not exist
+  /// @return whether the value was written
+  /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
+  ///   been applied
+  /// @throws IllegalArgumentException if the key is invalid
+  /// @throws IllegalStateException if the client is closed
+  public boolean compareAndSet(String key, long modifyIndex, byte[] value) {
+    return write(KvCalls.compareAndSet(transport, validKey(key), value, 0, modifyIndex)).isTrue();
+  }
+
+  /// Replaces the text of a key with a function of it, without losing a concurrent write. If the
+  /// key changes meanwhile, it calls the function again, so that should have no side effects. The
+  /// key keeps its flags, and loses its TTL as with every write.
+  ///
+  /// ```java
+  /// String visits =
+  ///     consul.kv().update("visits", old -> Long.toString(Long.parseLong(old.orElse("0")) + 1));
+  /// ```
+  ///
+  /// If it returns, exactly one result was written. If it throws, at most one was, and none unless
+  /// [ConsulException#mayHaveApplied]. That happens if the response to a write is lost, because the
+  /// key does not show who wrote its value. What the function throws is passed on, and nothing is
+  /// written.
+  ///
+  /// Blocks, and repeats requests after conflicts and in a short outage. It starts no retry after
+  /// the client's timeout, and then throws.
+  ///
+  /// @param function gets the current text, or empty if the key does not exist
+  /// @return the text that was written
+  /// @throws ConsulException if a request fails or is denied, and with the kind `TIMEOUT` if others
+  ///   kept changing the key
+  /// @throws IllegalArgumentException if the key is invalid, or its value is not UTF-8
+  /// @throws IllegalStateException if the client is closed
+  public String update(String key, Function<Optional<String>, String> function) {
+    return new KvUpdate(transport, validKey(key), message).run(function);
+  }
+
+  /// Returns a new owner of keys, which are deleted when you close it or this process ends. The
+  /// token needs `session:write`.
+  ///
+  /// Blocks for up to the client's timeout. In an outage it throws.
+  ///
+  /// @param ttl the owner is lost after this time without a renewal, and the servers delete its
+  ///   keys after twice this time. By default, they require at least 10 seconds
+  /// @throws ConsulException if the request fails or is denied, or the servers refuse the TTL
+  /// @throws IllegalArgumentException if the TTL is not positive
+  /// @throws IllegalStateException if the client is closed
+  public EphemeralKeys ephemeral(Duration ttl) {
+    return new EphemeralKeys(
+        this, transport, reads.background(), Arguments.requirePositive("ttl", ttl));
   }
 
   /// Returns the previous values of keys, which Consul does not support. Does not block.
@@ -344,8 +422,8 @@ public final class Kv {
 
   /// Executes all operations atomically, or none if one of them fails.
   ///
-  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
-  /// outage it throws, and is not repeated.
+  /// The result reports an operation that fails, but one that the ACLs deny throws the kind
+  /// `DENIED`. Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
   ///
   /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
   ///   been applied
@@ -356,8 +434,8 @@ public final class Kv {
 
   /// Executes all operations atomically, or none if one of them fails.
   ///
-  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
-  /// outage it throws, and is not repeated.
+  /// The result reports an operation that fails, but one that the ACLs deny throws the kind
+  /// `DENIED`. Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
   ///
   /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
   ///   been applied
@@ -369,8 +447,8 @@ public final class Kv {
   /// Executes one of two lists atomically, depending on whether all conditions hold. Consul does
   /// not support this.
   ///
-  /// The result reports an operation that fails. Blocks for up to the client's timeout. In an
-  /// outage it throws, and is not repeated.
+  /// The result reports an operation that fails, but one that the ACLs deny throws the kind
+  /// `DENIED`. Blocks for up to the client's timeout. In an outage it throws, and is not repeated.
   ///
   /// @param conditions operations whose names start with `check`
   /// @throws ConsulException if the write fails; [ConsulException#kind] says whether it may have
@@ -525,7 +603,9 @@ public final class Kv {
   private TxnResult execute(Agents agents, Object body, boolean conditional) {
     Answer response = write(KvCalls.transaction(agents).jsonBody(body));
     boolean rolledBack = response.status() == 409;
-    if (!rolledBack) {
+    if (rolledBack) {
+      response.requirePermitted();
+    } else {
       response.requireOk();
     }
     return Answer.parse(

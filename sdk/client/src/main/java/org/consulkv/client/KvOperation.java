@@ -90,7 +90,12 @@ public final class KvOperation {
   public static KvOperation checkHeld(FencedLock lock) {
     // Each acquisition has its own session, so this equals a check of the fence and also works with
     // Consul.
-    return of("check-session", lock.key()).with("Session", lock.session());
+    return checkSession(lock.key(), lock.session());
+  }
+
+  /// Fails unless this session holds the key.
+  static KvOperation checkSession(String key, String session) {
+    return of("check-session", key).with("Session", session);
   }
 
   /// Fails unless the key is locked with this [FencedLock#fence]. Consul does not support this.

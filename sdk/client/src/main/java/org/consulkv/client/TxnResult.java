@@ -6,8 +6,7 @@ import java.util.List;
 ///
 /// @param succeeded whether no operation failed and all conditions held
 /// @param entries the entries that the operations returned; only those of reads have values
-/// @param failures why nothing was changed, including missing permissions; empty if the transaction
-///   was applied
+/// @param failures why nothing was changed; empty if the transaction was applied
 public record TxnResult(boolean succeeded, List<KvEntry> entries, List<Failure> failures) {
   /// Copies the lists.
   public TxnResult {

@@ -71,6 +71,16 @@ class ConsulClientTest {
   }
 
   @Test
+  void tellsADeniedTransactionOfConsulFromAConflict() {
+    String rollback = "{\"Results\":null,\"Errors\":[{\"OpIndex\":0,\"What\":\"%s\"}]}";
+    KvOperation put = KvOperation.put("a", "1");
+    respond(409, rollback.formatted("Permission denied"));
+    assertFails(Kind.DENIED, () -> client.kv().transaction(put));
+    respond(409, rollback.formatted("key \\\"What\\\":\\\"Permission denied\\\" is missing"));
+    assertThat(client.kv().transaction(put).succeeded()).isFalse();
+  }
+
+  @Test
   void noticesThatConsulHasReplacedTheAgent() {
     Runnable put = () -> client.kv().put("a", "1", Duration.ofSeconds(1));
     respond(405, "");

@@ -186,12 +186,26 @@ class ConsulPeerTest {
   }
 
   @Test
+  void updatesKeysAndEndsEphemeralOnes() {
+    assertThat(kv.update("a", old -> old.orElse("") + "x")).isEqualTo("x");
+    assertThat(kv.update("a", old -> old.orElse("") + "x")).isEqualTo("xx");
+    for (int owner = 0; owner < 2; owner++) { // the second meets no lock delay
+      try (EphemeralKeys keys = kv.ephemeral(Duration.ofSeconds(10))) {
+        assertThat(keys.put("b", "1")).isTrue();
+        assertThat(keys.delete("a")).isFalse();
+      }
+      assertThat(kv.keys("")).containsExactly("a");
+    }
+  }
+
+  @Test
   void extensionsFailAndChangeNothing() {
     kv.put("a", "1");
     List<Runnable> extensions =
         List.of(
             () -> kv.put("a", "2", Duration.ofMinutes(1)),
             () -> kv.renew("a"),
+            () -> kv.list("a", 1, ""),
             () -> kv.put("a", "2", KvBinding.check("serfHealth")),
             () -> kv.transaction(put("a", "2").withBinding(KvBinding.NONE)),
             () -> kv.heartbeat("a"),

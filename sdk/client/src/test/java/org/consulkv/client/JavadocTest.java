@@ -29,6 +29,7 @@ class JavadocTest {
           "ConfigSource",
           "ConsulClient",
           "ConsulException",
+          "EphemeralKeys",
           "FencedLock",
           "Kv",
           "KvBinding",

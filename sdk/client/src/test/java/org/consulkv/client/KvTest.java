@@ -1,10 +1,12 @@
 package org.consulkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
@@ -85,6 +87,69 @@ class KvTest {
   }
 
   @Test
+  void comparesAndSetsBytes(ConsulClient client) {
+    Kv kv = client.kv();
+    assertThat(kv.compareAndSet("a", 0, new byte[] {0, -1})).isTrue();
+    assertThat(kv.compareAndSet("a", 0, new byte[] {1})).isFalse();
+    KvEntry entry = kv.get("a").orElseThrow();
+    assertThat(entry.bytes()).containsExactly(0, -1);
+    assertThat(kv.compareAndSet("a", entry.modifyIndex(), new byte[] {-2})).isTrue();
+    assertThat(kv.get("a").orElseThrow().bytes()).containsExactly(-2);
+  }
+
+  @Test
+  void pagesNeitherRepeatNorSkipAKey(ConsulClient client) {
+    Kv kv = client.kv();
+    List.of("p/a", "p/b&ü", "p/c", "p/d", "q").forEach(key -> kv.put(key, key));
+
+    KvPage first = kv.list("p/", 2, "");
+    kv.delete("p/a");
+    KvPage second = kv.list("p/", 2, first.nextCursor().orElseThrow());
+
+    assertThat(first.entries()).map(KvEntry::text).containsExactly("p/a", "p/b&ü");
+    assertThat(second.entries()).map(KvEntry::text).containsExactly("p/c", "p/d");
+    assertThat(second.nextCursor()).isEmpty();
+    assertThat(kv.list("missing/", 2, "")).isEqualTo(new KvPage(List.of(), Optional.empty()));
+  }
+
+  @Test
+  void refusesAnInvalidLimitOrCursor(ConsulClient client) {
+    assertThatThrownBy(() -> client.kv().list("p/", 0, ""))
+        .hasMessage("limit must be positive, not 0");
+    assertThatThrownBy(() -> client.kv().list("p/", 1, "?"))
+        .isInstanceOf(ConsulException.class)
+        .hasMessageContaining("cursor");
+  }
+
+  @Test
+  void aDeniedTransactionThrows(TestCluster consul) {
+    KvOperation put = KvOperation.put("a", "1");
+    try (ConsulClient anonymous = ConsulClient.of(consul.address())) {
+      Kv kv = anonymous.kv();
+      List<Runnable> calls =
+          List.of(
+              () -> kv.transaction(put),
+              () -> kv.transaction(KvOperation.checkIndex("a", 1)),
+              () -> kv.transaction(List.of(), List.of(), List.of(put)),
+              () -> kv.put("a", "1", KvBinding.NONE));
+      assertThat(calls)
+          .allSatisfy(call ->
+              assertThatExceptionOfType(ConsulException.class)
+                  .isThrownBy(call::run)
+                  .withMessageContaining("Permission denied")
+                  .returns(ConsulException.Kind.DENIED, ConsulException::kind)
+                  .returns("forbidden", ConsulException::errorKind)
+                  .returns(false, ConsulException::mayHaveApplied));
+    }
+    assertThat(consul.client().kv().keys("")).isEmpty();
+  }
+
+  @Test
+  void aConflictIsNoDenialWhateverItsKey(ConsulClient client) {
+    assertThat(client.kv().transaction(KvOperation.get("Permission denied")).succeeded()).isFalse();
+  }
+
+  @Test
   void conditionsSelectABranch(ConsulClient client) {
     Function<String, TxnResult> createOrRead =
         value ->
@@ -160,11 +225,12 @@ class KvTest {
     kv.put("noted/b", "1", Duration.ofHours(1));
     assertThat(kv.compareAndSet("noted/c", 0, "1")).isTrue();
     assertThat(kv.transaction(KvOperation.put("noted/a", "2")).succeeded()).isTrue();
+    kv.update("noted/a", _ -> "3");
     kv.delete("noted/a");
     kv.deletePrefix("noted/");
 
     assertThat(client.kv().history().changes("noted/", 10))
-        .hasSize(7)
+        .hasSize(8)
         .allMatch(change -> change.message().equals("a&b ü?"));
   }
 }

@@ -47,6 +47,12 @@ public final class KvCalls {
     return flags == 0 ? request : request.param("flags", Long.toUnsignedString(flags));
   }
 
+  /// @param modifyIndex that of the key; 0 if it must not exist
+  public static Request compareAndSet(
+      Transport agent, String key, byte[] value, long flags, long modifyIndex) {
+    return put(agent, key, value, flags).param("cas", Long.toString(modifyIndex));
+  }
+
   public static Request delete(Transport agent, String key) {
     return agent.delete(path(key));
   }

@@ -1,10 +1,14 @@
 package org.consulkv.protocol.http;
 
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Guesses the cause of an error response that lacks the header `X-Consul-Error-Kind`: one of
 /// Consul or of a proxy. No other class of a client knows such texts.
 final class ErrorsWithoutKind {
+  /// In the result of a transaction. A key in another reason cannot match: its quotes are escaped.
+  private static final Pattern DENIED_OPERATION = Pattern.compile("\"What\": ?\"Permission denied");
+
   private ErrorsWithoutKind() {}
 
   /// A proxy that verifies clients only says so in its body.
@@ -25,6 +29,8 @@ final class ErrorsWithoutKind {
   static FailureKind kind(int status, String text) {
     if (status == 403) {
       return denial(text);
+    } else if (status == 409 && DENIED_OPERATION.matcher(text).find()) {
+      return FailureKind.FORBIDDEN;
     } else if (says(text, "ACL support disabled")) {
       return FailureKind.ACL_DISABLED;
     } else if (says(text, "Connect must be enabled")) {
