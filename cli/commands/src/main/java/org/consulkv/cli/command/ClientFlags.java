@@ -12,6 +12,7 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
 import org.consulkv.protocol.http.ClientError;
+import org.consulkv.protocol.socket.AgentAddress;
 
 /// The flags with the agent's address, token and certificates, which all commands share, and the
 /// corresponding environment variables.
@@ -114,9 +115,11 @@ public final class ClientFlags {
   /// Returns the configuration. Flags take precedence over environment variables.
   ClientConfig config(Terminal terminal) {
     Map<String, String> environment = terminal.environment();
+    Token secret = token(terminal);
+    requireEncryption(terminal, secret);
     return new ClientConfig(
         address.textOrVariable(environment),
-        token(terminal),
+        secret,
         terminal.environment(AUTH),
         isOn(terminal, SSL, false),
         isOn(terminal, SSL_VERIFY, true),
@@ -130,6 +133,26 @@ public final class ClientFlags {
         partition.textOrVariable(environment),
         stale.isOn(),
         environment);
+  }
+
+  /// Refuses to send a token in plain text that the environment names beside an HTTPS address.
+  private void requireEncryption(Terminal terminal, Token secret) {
+    if (!tokenSource.startsWith(token.variable())
+        || !terminal.environment(address.variable()).startsWith("https://")
+        || secret.secret().isEmpty()) {
+      return;
+    }
+    AgentAddress target =
+        AgentAddress.parse(
+            address.textOrVariable(terminal.environment()), isOn(terminal, SSL, false));
+    if (!target.tls() && !target.unix()) {
+      throw new ClientError(
+          "the token of "
+              + tokenSource
+              + " is for the HTTPS address in CONSUL_HTTP_ADDR, and is not sent to "
+              + target.peer()
+              + " in plain text. Name a token for that agent with -token, or write https://");
+    }
   }
 
   /// Marks the flags as unused that applied to none of a command's requests.

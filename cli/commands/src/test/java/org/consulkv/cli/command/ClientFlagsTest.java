@@ -2,11 +2,15 @@ package org.consulkv.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,6 +24,22 @@ class ClientFlagsTest {
   @AfterEach
   void close() {
     agent.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CONSUL_HTTP_TOKEN", "CONSUL_HTTP_TOKEN_FILE"})
+  void sendsNoTokenOfAnHttpsAddressInPlainText(String variable, @TempDir Path folder)
+      throws IOException {
+    shell.with("CONSUL_HTTP_ADDR", "https://consul.example.com");
+    shell.with(variable, Files.writeString(folder.resolve("token"), "secret").toString());
+    agent.on("PUT /v1/kv/a", 200, "true");
+
+    assertThat(shell.run("kv", "put", "-http-addr=" + agent.address(), "a", "1")).isOne();
+    assertThat(shell.err()).contains(variable, "-token");
+    assertThat(agent.requests()).isEmpty();
+
+    assertThat(shell.run("kv", "put", "-http-addr=" + agent.address(), "-token=own", "a", "1"))
+        .isZero();
   }
 
   @Test
