@@ -143,7 +143,7 @@ public final class TxnOperations {
           };
       List<Failure> foreign = TxnPermissions.deniedSessions(context, transaction);
       if (!foreign.isEmpty()) {
-        caller.audit().denied();
+        onDenial.run();
         outcome = CompletableFuture.completedFuture(new TxnOutcome.RolledBack(foreign));
       } else if (transaction.readOnly()) {
         List<Failure> denied = new TxnPermissions(rules, context.snapshot()).denied(transaction);

@@ -29,6 +29,7 @@ import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
+import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.agentless.AgentlessNode;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -192,9 +193,11 @@ class SessionPermissionsTest {
     assertDenied(
         run(caller, new QueryOperations.Update(new UUID(1, 1).toString(), query(session))));
     transactions(session)
-        .forEach(use ->
-            assertThat(run(caller, use).join().failures().toString())
-                .contains("Permission denied"));
+        .forEach(use -> {
+          TxnResult result = run(caller, use).join();
+          assertThat(result.failures().toString()).contains("Permission denied");
+          assertThat(result.isDenied()).isTrue();
+        });
     assertThat(node.store.snapshot().index()).isEqualTo(index);
   }
 
