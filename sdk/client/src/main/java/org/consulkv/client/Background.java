@@ -6,9 +6,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,6 +89,21 @@ final class Background {
             });
     thread.start();
     jobs.add(thread);
+  }
+
+  /// Runs a job on this thread, and lets [#close] wait for it.
+  void runHere(Runnable job) {
+    boolean isNew;
+    synchronized (this) {
+      isNew = jobs.add(Thread.currentThread());
+    }
+    try {
+      cleanUp(job);
+    } finally {
+      if (isNew) {
+        endJob();
+      }
+    }
   }
 
   private static Thread worker(Thread.Builder kind, String name, Runnable work) {
@@ -277,10 +294,27 @@ final class Background {
     }
 
     void start() {
+      register(thread::start);
+    }
+
+    /// Spares a task that is closed before that time its thread. The timer is a platform thread.
+    void startAfter(Duration delay) {
+      Executor later =
+          CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+      register(() -> later.execute(() -> cleanUp(this::startUnlessStopped)));
+    }
+
+    private synchronized void startUnlessStopped() {
+      if (!stopped) {
+        thread.start();
+      }
+    }
+
+    private void register(Runnable starter) {
       synchronized (Background.this) {
         if (!closed) {
           tasks.add(this);
-          thread.start();
+          starter.run();
           return;
         }
       }

@@ -47,7 +47,7 @@ public final class FencedLock implements AutoCloseable {
         };
     monitor =
         release.background().newTask(Thread.ofPlatform().daemon(), "lock", this::monitor, end);
-    monitor.start();
+    monitor.startAfter(contender.limit(UNWATCHED));
   }
 
   /// The key that is locked. For a permit, it is the holder's own key below the prefix.
@@ -103,7 +103,6 @@ public final class FencedLock implements AutoCloseable {
   private void monitor(Background.Task task) {
     try {
       boolean held = true;
-      task.pause(contender.limit(UNWATCHED));
       while (held && task.isRunning()) {
         try {
           held = contender.keep();

@@ -27,18 +27,41 @@ record LockRelease(
     if (contender.session().id().isEmpty()) {
       return;
     }
+    long startNanos = System.nanoTime();
     CountDownLatch settled = new CountDownLatch(1);
-    background.run(
-        "release",
+    Runnable job =
         () -> {
           background.cleanUp(() -> keepEnding(wasHeld, settled));
           settled.countDown();
-        });
+        };
+    background.runHere(() -> {
+      boolean needsJob = false;
+      try {
+        needsJob = !wasHeld || !contender.session().isFair() || !tryToEnd();
+      } finally {
+        if (needsJob) {
+          background.run("release", job);
+        } else {
+          settled.countDown();
+        }
+      }
+    });
     try {
       // After the time, the job continues and reports its own errors.
-      settled.await(TimeUnit.NANOSECONDS.convert(agents.timeout()), TimeUnit.NANOSECONDS);
+      settled.await(
+          TimeUnit.NANOSECONDS.convert(Durations.rest(agents.timeout(), startNanos)),
+          TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /// The one request of a fair lock needs no other thread. If it fails, the job reports why.
+  private boolean tryToEnd() {
+    try {
+      return endOnce(true);
+    } catch (ClientError _) {
+      return false;
     }
   }
 
