@@ -59,6 +59,7 @@ class JsonOutputTest {
     "kv get, -keys -count, Count",
     "kv health,, passing",
     "kv history, a/b, MQ==",
+    "kv locks,, Truncated",
     "kv ls,, a/b",
     "kv rollback, -at=now -dry-run a/b, Written",
     "maint,, repair",

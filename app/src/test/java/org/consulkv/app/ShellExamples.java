@@ -26,6 +26,7 @@ import org.consulkv.testkit.machine.FreePort;
 final class ShellExamples {
   private static final String CONSUL =
       "#!/bin/sh\nexec \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "
+          + "--enable-native-access=ALL-UNNAMED "
           + Main.class.getName()
           + " \"$@\"\n";
 

@@ -97,7 +97,9 @@ class IgnoredInputTest {
           "compileDiscoveryChain", "{\"OverrideProtocol\": \"tcp\"}",
           "updateAutopilot", "{}");
 
-  private final RunningApi api = RunningApi.secured();
+  /// The connection of a refused upload stays open for a while, and the test refuses hundreds.
+  private final RunningApi api = RunningApi.secured("limits { http_max_conns_per_client = 1000 }");
+
   private final List<Operation> operations = new ArrayList<>();
 
   private record Operation(String id, String method, String path, List<JsonNode> parameters) {

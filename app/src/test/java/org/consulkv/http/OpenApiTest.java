@@ -177,6 +177,6 @@ class OpenApiTest {
 
     assertThat(withoutStream)
         .as("reads that do not block")
-        .containsExactly("/v1/health/outages", "/v1/snapshot");
+        .containsExactly("/v1/health/outages", "/v1/kv-locks/{key}", "/v1/snapshot");
   }
 }

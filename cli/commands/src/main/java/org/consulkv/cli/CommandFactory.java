@@ -46,6 +46,7 @@ import org.consulkv.cli.kv.KvHealth;
 import org.consulkv.cli.kv.KvHeartbeat;
 import org.consulkv.cli.kv.KvHistory;
 import org.consulkv.cli.kv.KvImport;
+import org.consulkv.cli.kv.KvLocks;
 import org.consulkv.cli.kv.KvLs;
 import org.consulkv.cli.kv.KvPurge;
 import org.consulkv.cli.kv.KvPut;
@@ -107,6 +108,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "kv heartbeat" -> new KvHeartbeat();
       case "kv history" -> new KvHistory();
       case "kv import" -> new KvImport();
+      case "kv locks" -> new KvLocks();
       case "kv ls" -> new KvLs();
       case "kv put" -> new KvPut();
       case "kv purge" -> new KvPurge();

@@ -64,7 +64,7 @@ final class CommandSuggestions {
           Map.entry("backup", "snapshot save"),
           Map.entry("restore", "snapshot restore"),
           Map.entry("(services? )?(maintenance|drain|disable|enable)", "maint"),
-          Map.entry("(kv )?(lock|unlock|acquire|elect)|sessions?( .*)?", "lock"),
+          Map.entry("(kv )?(lock|unlock|acquire|elect)|sessions?( .*)?", "lock,kv locks"),
           Map.entry("whoami", "acl token read"),
           Map.entry("config (validate|check|test)", "validate"));
 

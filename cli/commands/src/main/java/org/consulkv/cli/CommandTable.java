@@ -79,6 +79,7 @@ final class CommandTable {
           "kv heartbeat",
           "kv history",
           "kv import",
+          "kv locks",
           "kv ls",
           "kv purge",
           "kv put",

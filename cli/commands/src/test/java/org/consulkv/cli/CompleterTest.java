@@ -32,7 +32,7 @@ class CompleterTest {
           'consul lock -- -'                   | ''
           'consul kv put key '                 | ''
           'consul hel'                         | help
-          'consul help kv l'                   | ls
+          'consul help kv l'                   | locks ls
           'consul nosuch '                     | ''
           'consul'                             | ''
           """)

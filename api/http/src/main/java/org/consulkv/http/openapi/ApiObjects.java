@@ -44,6 +44,7 @@ import org.consulkv.server.discovery.removal.RemovalOperations;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvMappings;
+import org.consulkv.server.keyvalue.kv.LockList;
 import org.consulkv.server.keyvalue.kv.PrefixUsage;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.security.acl.AclJson;
@@ -80,6 +81,7 @@ final class ApiObjects {
 
       // Keys and sessions
       case KV_ENTRY -> mapped(KvMappings.DETAILED);
+      case KV_LOCKS -> mapped(LockList.Report.JSON);
       case KV_VERSION -> mapped(KvMappings.VERSION, KvMappings.KEY_VERSION);
       case KEY_HEALTH -> mapped(KeyHealthJson.KEY_REPORT);
       case THRESHOLD_REPORT -> mapped(ThresholdReport.JSON);

@@ -63,6 +63,7 @@ public enum ApiType implements Schema {
   KV_BINDING,
   KV_COUNT,
   KV_ENTRY,
+  KV_LOCKS,
   KV_NAMED_CHECK,
   KV_OPERATION,
   KV_PURGE,

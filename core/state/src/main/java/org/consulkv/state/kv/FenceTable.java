@@ -18,7 +18,7 @@ public final class FenceTable {
     }
   }
 
-  static final Index<Fence, Key> ID = Index.unique("id", Fence::key, Key::encoded);
+  public static final Index<Fence, Key> ID = Index.unique("id", Fence::key, Key::encoded);
 
   public static final Table<Fence> TABLE =
       Table.of(23, KvCodec.FENCE, Fence::index, ID)

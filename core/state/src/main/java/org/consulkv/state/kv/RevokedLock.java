@@ -14,7 +14,7 @@ import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionTable;
 
 /// A lock that a [self-fencing][Session#isSelfFencing] session has lost, although its holder may
-/// still be working (ADR 0970). Apply grants no lock on the key while this row exists.
+/// still be working (ADR 0980). Apply grants no lock on the key while this row exists.
 ///
 /// The row goes when the holder reports that it has stopped, or when the leader logs that the
 /// session's deadline has passed. The leader refuses renewals of that session, so the deadline

@@ -46,6 +46,12 @@ public final class CommandGen {
         () -> kv.command(gen.number() >>> 1),
         () -> new KvCommand.Set(new Key(gen.bytes(9)), gen.bytes(300), gen.number()),
         () -> new SessionCommand.Create(session(gen), ""),
+        () ->
+            new SessionCommand.Destroy(
+                TestStore.id(ALICE),
+                gen.onceIn(2),
+                gen.onceIn(2),
+                gen.onceIn(2) ? null : session(gen)),
         () -> new CatalogCommand.Deregister(text(gen), text(gen), text(gen), text(gen)),
         () ->
             new CatalogCommand.Register(
@@ -67,7 +73,8 @@ public final class CommandGen {
             new ExtendedKvCommand.Write(
                 new KvCommand.Lock(kv.key(), gen.bytes(300), gen.number(), text(gen)),
                 Duration.ofMillis(gen.below(9)),
-                null),
+                null,
+                gen.onceIn(2)),
         () -> new ExtendedKvCommand.CreateSecret("secret" + gen.below(9)),
         () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
         () ->
@@ -142,20 +149,23 @@ public final class CommandGen {
         () -> new TxnOp.UnknownVerb("KV", text(gen)));
   }
 
+  /// The leader has checked the TTL of a self-fencing session, from which apply gets its lifetime.
   private static Session session(Gen gen) {
+    boolean isSelfFencing = gen.onceIn(2);
     return new Session(
         TestStore.id(ALICE),
         text(gen),
         text(gen),
         Duration.ofNanos(gen.below(1_000_000)),
         gen.oneOf(Session.Behavior.values()),
-        text(gen),
+        isSelfFencing ? "10s" : text(gen),
         gen.list(2, () -> text(gen)),
         gen.list(2, () -> text(gen)),
         gen.list(2, () -> text(gen)),
         null,
         gen.below(9),
-        gen.below(9));
+        gen.below(9),
+        isSelfFencing ? Duration.ofMillis(gen.below(9)) : null);
   }
 
   private static Node node(Gen gen) {

@@ -61,6 +61,10 @@ public final class KvCalls {
     return agent.get("/v1/kv-history/" + PercentEncoding.key(key));
   }
 
+  public static Request locks(Transport agent, String prefix) {
+    return agent.get("/v1/kv-locks/" + PercentEncoding.key(prefix));
+  }
+
   /// The path that reads (`GET`), binds (`PUT`) and unbinds (`DELETE`) the checks of a key.
   public static String healthPath(String key) {
     return "/v1/kv-health/" + PercentEncoding.key(key);

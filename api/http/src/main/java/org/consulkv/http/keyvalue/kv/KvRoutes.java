@@ -8,6 +8,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
@@ -28,6 +29,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.routing.operation.Cluster;
 import org.consulkv.server.discovery.checks.Beat;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonObject;
@@ -40,6 +42,7 @@ import org.consulkv.server.keyvalue.kv.KvPage;
 import org.consulkv.server.keyvalue.kv.KvPermissions;
 import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.server.keyvalue.kv.LockList;
 import org.consulkv.server.keyvalue.kv.PrefixHistory;
 import org.consulkv.server.keyvalue.kv.RollbackPreview;
 import org.consulkv.state.kv.Binding;
@@ -48,7 +51,7 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
 
 /// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback`,
-/// `/v1/kv-secret` and `/v1/kv-purge`.
+/// `/v1/kv-locks`, `/v1/kv-secret` and `/v1/kv-purge`.
 public final class KvRoutes {
   /// Denies a request before its required parameter is checked.
   private static final RouteGuard ROLLBACK =
@@ -71,6 +74,9 @@ public final class KvRoutes {
               request.query().has(Parameter.PRESENCE)
                   ? KvPermissions.write(new Key(request.rest()), false)
                   : Permission.NONE);
+
+  private static final ResponseFormat<LockList.Report> LOCKS =
+      ResponseFormat.json(LockList.Report.JSON::write);
 
   private final ReadHandler reading;
   private final Clock clock;
@@ -222,6 +228,16 @@ public final class KvRoutes {
                     Parameter.REQUIRE_UNDO,
                     Parameter.MESSAGE)
                 .documentsHeader(SafetySnapshotHeader.NAME),
+            routes
+                .at("/v1/kv-locks/{key}")
+                .with(Route.Trait.NOT_IN_CONSUL)
+                .on("GET", RouteGuard.FILTERED, this::locks)
+                .describe(
+                    "listLocks",
+                    "List the locks below a prefix, with their holders and the number of waiters",
+                    ApiType.KV_LOCKS)
+                .documentsPermission("key:read")
+                .answeredBy(Placement.LEADER),
             routes
                 .at("/v1/kv-secret/{key}")
                 .with(Route.Trait.NOT_IN_CONSUL)
@@ -451,6 +467,12 @@ public final class KvRoutes {
     request.run(
         new GetFolderSecret(new Key(request.rest())),
         secret -> request.json(json -> json.writeString(secret)));
+  }
+
+  private void locks(ApiRequest request) {
+    refuseUnsupported(
+        request.query(), "index", "at", "filter", "depth", "limit", "cursor", "count");
+    reading.answer(request, new LockList(new Key(request.rest())), LOCKS);
   }
 
   private void history(ApiRequest request) {

@@ -11,6 +11,7 @@ import { rule, write } from "../core/api.js";
  * @property {string} TTL
  * @property {string} Behavior
  * @property {number} LockDelay in nanoseconds
+ * @property {number} [StopTime] in nanoseconds; only if its holder fences itself
  * @property {string[]} [Checks]
  * @property {string[] | null} NodeChecks
  * @property {{ ID: string }[] | null} ServiceChecks
@@ -24,7 +25,7 @@ export const lockDelay = ({ LockDelay }) => `${LockDelay / 1e9}s`;
 
 /** @param {Session} session */
 export function openEndSession(session) {
-  const { ID, Name, Node, LockDelay } = session;
+  const { ID, Name, Node, LockDelay, StopTime } = session;
   openDialog({
     title: `End the session ${Name || ID}`,
     action: "End session",
@@ -33,6 +34,7 @@ export function openEndSession(session) {
       <p>
         <strong>All keys that this session has locked are ${effectOnKeys(session)}.</strong>
         ${LockDelay > 0 ? `They cannot be locked for ${lockDelay(session)}.` : nothing}
+        ${StopTime === undefined ? nothing : "Nobody gets them before its program has stopped, or its TTL has passed."}
       </p>
       <p>This does not stop the program that holds the session. It may continue until it notices the loss.</p>
     `,
