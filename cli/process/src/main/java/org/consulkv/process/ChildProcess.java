@@ -51,27 +51,33 @@ public final class ChildProcess implements AutoCloseable {
   /// @param environment the program's environment variables, to which the mark is added
   public static ChildProcess start(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
-    return start(command, environment, passInput, () -> {});
+    return start(command, environment, passInput, GRACE, () -> {});
   }
 
+  /// @param grace if this command is killed, in whole seconds
   /// @param lastStep runs when everything is prepared, directly before the program starts
   static ChildProcess start(
-      List<String> command, Map<String, String> environment, boolean passInput, Runnable lastStep)
+      List<String> command,
+      Map<String, String> environment,
+      boolean passInput,
+      Duration grace,
+      Runnable lastStep)
       throws IOException {
     Redirect input = passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile());
-    return start(ChildProcesses.builder(command, environment).redirectInput(input), lastStep);
+    return start(
+        ChildProcesses.builder(command, environment).redirectInput(input), grace, lastStep);
   }
 
   /// @param builder has the command, its environment and its input
   public static ChildProcess start(ProcessBuilder builder) throws IOException {
-    return start(builder, () -> {});
+    return start(builder, GRACE, () -> {});
   }
 
   /// Starts are serialized, so that no process inherits the mark of another program.
-  private static synchronized ChildProcess start(ProcessBuilder builder, Runnable lastStep)
-      throws IOException {
+  private static synchronized ChildProcess start(
+      ProcessBuilder builder, Duration grace, Runnable lastStep) throws IOException {
     ProcessMark mark = ProcessMark.next();
-    var watchdog = new Watchdog(mark, GRACE);
+    var watchdog = new Watchdog(mark, grace);
     try {
       lastStep.run();
       Process process = mark.start(builder);

@@ -107,7 +107,14 @@ public final class SignalRelay implements AutoCloseable {
   /// So this polls at the last moment.
   public ChildProcess startProgram(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
-    ChildProcess started = ChildProcess.start(command, environment, passInput, this::poll);
+    return startProgram(command, environment, passInput, ChildProcess.GRACE);
+  }
+
+  /// @param grace the time between SIGTERM and SIGKILL if this command is killed
+  public ChildProcess startProgram(
+      List<String> command, Map<String, String> environment, boolean passInput, Duration grace)
+      throws IOException {
+    ChildProcess started = ChildProcess.start(command, environment, passInput, grace, this::poll);
     forwardTo(started);
     return started;
   }

@@ -76,6 +76,35 @@ class LockCommandTest {
   }
 
   @Test
+  void aSuccessorWaitsForAProgramWhoseLockWasDeleted() throws IOException, InterruptedException {
+    Process first = startStubborn("deleted");
+
+    assertThat(node.command("kv", "delete", "-recurse", "deleted/").start().waitFor()).isZero();
+
+    assertThat(node.command("lock", "deleted", "flock -n " + file + " true").start().waitFor())
+        .isZero();
+    assertThat(first.waitFor()).isOne();
+  }
+
+  @Test
+  void aSuccessorWaitsForTheProgramOfAKilledCommand() throws IOException, InterruptedException {
+    assertThat(startStubborn("-ttl=3s", "killed").destroyForcibly().waitFor()).isNotZero();
+
+    assertThat(node.command("lock", "killed", "flock -n " + file + " true").start().waitFor())
+        .isZero();
+  }
+
+  /// Runs a program that ignores SIGTERM, and has the file locked for as long as it lives.
+  private Process startStubborn(String... arguments) throws IOException {
+    List<String> words = new ArrayList<>(List.of("lock"));
+    Collections.addAll(words, arguments);
+    words.add("trap '' TERM; exec 9>>" + file + "; flock 9; echo up >&9; sleep 600");
+    Process command = node.command(words.toArray(String[]::new)).start();
+    Await.until(TimeLimits.HANG, this::isUp, () -> "the program is up");
+    return command;
+  }
+
+  @Test
   void passesStandardInputToTheProgram() throws IOException, InterruptedException {
     Process program = node.command("lock", "-pass-stdin", "input", "cat >" + file).start();
     program.getOutputStream().write("hello\n".getBytes(StandardCharsets.UTF_8));

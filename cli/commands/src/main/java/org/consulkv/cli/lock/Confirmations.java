@@ -32,6 +32,11 @@ final class Confirmations {
     lease = Lease.closed(ttl.minus(step), step.plus(step).plus(step));
   }
 
+  /// The least time that the lease has left when the program is asked to stop.
+  Duration grace() {
+    return grace;
+  }
+
   /// The time between two confirmations.
   Duration step() {
     return step;

@@ -205,7 +205,8 @@ final class LockRun {
     Map<String, String> environment = new HashMap<>(terminal.environment());
     environment.put("CONSUL_LOCK_HELD", "true");
     environment.put("CONSUL_LOCK_FENCE", Long.toString(fence));
-    try (ChildProcess child = signals.startProgram(plan.command(), environment, plan.passInput())) {
+    try (ChildProcess child =
+        signals.startProgram(plan.command(), environment, plan.passInput(), lease.grace())) {
       if (!clock.await(CompletableFuture.anyOf(child.ended(), lost), UNWATCHED)) {
         startDaemon("monitor", this::monitor);
         startDaemon("hedge", this::hedge);

@@ -29,7 +29,7 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's queues of the sessions that wait for locks (ADR 0970). Apply decides who holds a
+/// The leader's queues of the sessions that wait for locks (ADR 0980). Apply decides who holds a
 /// key. A queue only decides who asks, and when, so a mistake here cannot admit two holders.
 ///
 /// A session has one [Place] in the queue of a key, in the order of its first request. A place is
