@@ -2,7 +2,6 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -218,11 +217,7 @@ public final class Locks {
   /// safe only if the lock delay covers the rest of the TTL. With several agents, the lock must
   /// outlive the one that created the session.
   private LockSettings lockSettings() {
-    Duration delay =
-        Collections.max(
-            List.of(
-                Objects.requireNonNullElse(settings.lockDelay(), LockSettings.DEFAULT_DELAY),
-                settings.stopTime()));
+    Duration delay = Objects.requireNonNullElse(settings.lockDelay(), LockSettings.DEFAULT_DELAY);
     boolean covered = delay.compareTo(settings.ttl().plus(settings.stopTime())) >= 0;
     return new LockSettings(
         SessionName.OF_PROCESS,

@@ -93,6 +93,18 @@ class LocksTest {
   }
 
   @Test
+  void aStopTimeIsNoLockDelay(ConsulClient client) throws Exception {
+    client
+        .locks()
+        .withLockDelay(Duration.ZERO)
+        .withStopTime(Duration.ofSeconds(30))
+        .acquire("lock");
+
+    assertThat(client.request("GET", "/v1/session/list", ""))
+        .containsIgnoringWhitespaces("\"LockDelay\":0,", "\"StopTime\":30000000000");
+  }
+
+  @Test
   void namesASessionWithoutArguments() {
     assertThat(SessionName.of("/opt/orders.jar --password=x", "web1"))
         .isEqualTo("orders.jar on web1");

@@ -25,6 +25,7 @@ public final class Lock extends ClientCommand {
   static final int RETRIES = 3;
 
   private static final Duration MIN_TTL = Duration.ofSeconds(2);
+  private static final Duration MIN_SEMAPHORE_TTL = Duration.ofSeconds(10);
   static final Duration MAX_TTL = Duration.ofMinutes(1);
 
   /// A name with plain or quoted arguments, and without operators.
@@ -120,6 +121,10 @@ public final class Lock extends ClientCommand {
       return terminal.fail("Timeout must be positive");
     } else if (ttl.duration().compareTo(MIN_TTL) < 0 || ttl.duration().compareTo(MAX_TTL) > 0) {
       return terminal.fail("-ttl must be from 2s to 1m");
+    } else if (holders.number() > 1
+        && ttl.isSet()
+        && ttl.duration().compareTo(MIN_SEMAPHORE_TTL) < 0) {
+      return terminal.fail("A semaphore needs a -ttl of at least 10s");
     } else if (monitorRetry.number() < 0) {
       return terminal.fail("Number for 'monitor-retry' must be >= 0");
     }

@@ -83,9 +83,8 @@ public final class LockSession {
       return;
     }
     create(settings);
-    if (!isFair
-        && !settings.isDelaySet()
-        && !settings.lockDelay().equals(LockSettings.DEFAULT_DELAY)) {
+    Duration applied = settings.isDelaySet() ? settings.lockDelay() : LockSettings.DEFAULT_DELAY;
+    if (!isFair && !applied.equals(settings.ordinary().lockDelay())) {
       vital.write(SessionCalls.destroy(vital.transport(), id));
       create(settings.ordinary());
     }
@@ -98,7 +97,7 @@ public final class LockSession {
             .put("TTL", format(settings.ttl()))
             .put("Behavior", behavior);
     if (wanted.isDelaySet()) {
-      body.put("LockDelay", format(settings.lockDelay()));
+      body.put("LockDelay", format(wanted.lockDelay()));
     }
     if (wanted.stopTime() instanceof Duration stopTime) {
       body.put("StopTime", format(stopTime));

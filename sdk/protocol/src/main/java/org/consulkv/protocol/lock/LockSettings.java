@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// How a contender takes part in a lock.
 ///
 /// @param name that of its session
-/// @param lockDelay that of an ordinary session
+/// @param lockDelay that of an ordinary session, unless the stop time is longer
 /// @param isDelaySet whether a self-fencing session has it too, because the user has asked for it
 /// @param stopTime the time that a holder needs to stop after its TTL; null for an ordinary session
 /// @param node the session's node; empty for the agent's choice
@@ -30,7 +30,8 @@ public record LockSettings(
 
   /// The same with an ordinary session.
   LockSettings ordinary() {
-    return new LockSettings(name, ttl, lockDelay, true, null, node, nodeChecks, value, isStrict);
+    Duration delay = stopTime != null && stopTime.compareTo(lockDelay) > 0 ? stopTime : lockDelay;
+    return new LockSettings(name, ttl, delay, true, null, node, nodeChecks, value, isStrict);
   }
 
   /// Only what concerns the session.

@@ -25,8 +25,11 @@ final class LockWait implements PendingResponse {
     if (!request.query().has(Parameter.WAIT_QUEUE)) {
       return new QueuedAcquire(put, Duration.ZERO, wait.end);
     }
-    request.exchange().setPending(wait);
     Duration asked = ReadOptions.of(request.query()).maxWait();
+    if (asked.isNegative()) {
+      throw ApiRequest.badRequest("Invalid wait: give a positive time, or omit it to try once");
+    }
+    request.exchange().setPending(wait);
     return new QueuedAcquire(put, times.effective(asked), wait.end);
   }
 

@@ -39,9 +39,13 @@ import org.jspecify.annotations.Nullable;
 ///   and ask again without being overtaken;
 /// - gone after that time, after its grant, or with its session.
 ///
-/// Only the first place gets a turn, and a queue has one acquisition in the log at a time. A
-/// holder's release takes that acquisition along ([#behind]), so a turn costs one log entry. After
-/// any other end of a lock, a watch on the key starts the turn.
+/// A vacant place keeps a free key from the places behind it, but only until the wait of one of
+/// those [ends][#expire]. Otherwise callers with short waits could keep it from each other for
+/// ever.
+///
+/// Apart from that, only the first place gets a turn, and a queue has one acquisition in the log at
+/// a time. A holder's release takes that acquisition along ([#behind]), so a turn costs one log
+/// entry. After any other end of a lock, a watch on the key starts the turn.
 ///
 /// Consul's clients never queue: they try when they have seen a free key. Their blocking queries
 /// may wait on any agent, so the leader cannot see them. It therefore leaves every key free for
@@ -157,15 +161,57 @@ public final class LockQueues {
     advance(queue);
   }
 
+  /// Takes a request that does not wait. It keeps the place that its session has, but gets none.
+  void tryOnce(Waiter waiter) {
+    boolean hadPlace;
+    synchronized (this) {
+      Queue queue = queues.get(waiter.key);
+      hadPlace = queue != null && queue.places.containsKey(waiter.session);
+    }
+    join(waiter);
+    grantIfUnclaimed(waiter);
+    leave(waiter, hadPlace ? VACANCY : Duration.ZERO);
+  }
+
+  /// Ends a wait whose time is up.
+  void expire(Waiter waiter) {
+    grantIfUnclaimed(waiter);
+    leave(waiter);
+  }
+
+  /// Gives a request its turn if the key is free, and all places before it are vacant.
+  private void grantIfUnclaimed(Waiter waiter) {
+    Runnable turn;
+    synchronized (this) {
+      Place place = placeOf(waiter);
+      if (place == null || place.queue.isGranting || !isFree(place.queue)) {
+        return;
+      }
+      for (Place earlier : place.queue.places.values()) {
+        if (earlier.equals(place)) {
+          break;
+        } else if (earlier.waiter != null) {
+          return;
+        }
+      }
+      turn = beginTurn(place.queue, waiter);
+    }
+    turn.run();
+  }
+
   /// Ends the wait of a request. If its acquisition is in the log, it still gets that outcome.
   void leave(Waiter waiter) {
+    leave(waiter, VACANCY);
+  }
+
+  private void leave(Waiter waiter, Duration vacancy) {
     synchronized (this) {
       Place place = placeOf(waiter);
       if (place == null) {
         return;
       }
       place.waiter = null;
-      place.removal = timers.after(VACANCY, () -> removeIfVacant(place));
+      place.removal = timers.after(vacancy, () -> removeIfVacant(place));
       if (waiter.isProposed) {
         return;
       }
@@ -280,6 +326,14 @@ public final class LockQueues {
       return null;
     }
     return queue.first();
+  }
+
+  private boolean isFree(Queue queue) {
+    Snapshot now = state.get();
+    return KvApply.entry(now, queue.key).flatMap(KvEntry::session).isEmpty()
+        && now.first(RevokedLock.ID, queue.key, WatchSet.NONE).isEmpty()
+        && !isDelayed(queue.key)
+        && (queue.gapEndNanos == null || queue.gapEndNanos - clock.nanos() <= 0);
   }
 
   /// The time for which a free key stays free. A lock delay is polled, because it has no event.

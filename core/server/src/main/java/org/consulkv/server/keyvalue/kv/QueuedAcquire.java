@@ -75,12 +75,12 @@ public record QueuedAcquire(KvWrites.Put put, Duration maxWait, CompletableFutur
         });
     var waiter = new LockQueues.Waiter(key(), session, acquisition);
     RequestTrace.current().enter(RequestTrace.Phase.WAIT);
-    queues.join(waiter);
     if (maxWait.isZero()) {
-      queues.leave(waiter);
+      queues.tryOnce(waiter);
       return waiter.outcome;
     }
-    Timers.Scheduled timeout = context.timers().after(maxWait, () -> queues.leave(waiter));
+    queues.join(waiter);
+    Timers.Scheduled timeout = context.timers().after(maxWait, () -> queues.expire(waiter));
     AsyncErrors.whenDone(end, (_, _) -> queues.leave(waiter));
     return waiter.outcome.whenComplete((_, _) -> {
       timeout.cancel();

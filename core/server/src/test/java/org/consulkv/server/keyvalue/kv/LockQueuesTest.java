@@ -91,6 +91,31 @@ class LockQueuesTest {
     assertThat(isGranted(locks.queue(first))).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void refusesNoFreeKeyBecauseOfWaitersThatHaveGivenUp(int waitMillis) {
+    String holder = locks.holder();
+    var _ = locks.acquire(locks.session(), "", SECOND);
+    node.time.advance(SECOND);
+    locks.stop(holder);
+
+    var brief = locks.acquire(locks.session(), "", Duration.ofMillis(waitMillis));
+    node.time.advance(Duration.ofMillis(waitMillis));
+
+    assertThat(isGranted(brief)).isTrue();
+  }
+
+  @Test
+  void keepsNoPlaceForACallerThatOnlyTries() {
+    String holder = locks.holder();
+    assertThat(isGranted(locks.acquire(locks.session(), "", Duration.ZERO))).isFalse();
+    var waiter = locks.waiter();
+
+    locks.stop(holder);
+
+    assertThat(isGranted(waiter)).isTrue();
+  }
+
   @Test
   void grantsNothingToACallerThatHasLeft() {
     String holder = locks.holder();
