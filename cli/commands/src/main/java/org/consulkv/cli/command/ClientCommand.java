@@ -1,6 +1,8 @@
 package org.consulkv.cli.command;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
@@ -11,6 +13,7 @@ import org.consulkv.protocol.http.ClientError;
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
   private final ClientFlags clientFlags;
+  private final List<Client> otherClients = new ArrayList<>();
   private String failure;
 
   /// @param scope selects the common flags that the command accepts
@@ -63,6 +66,9 @@ public abstract class ClientCommand extends Command {
       status = terminal.fail(e);
     } finally {
       client.stopReuse();
+      for (Client other : otherClients) {
+        other.stopReuse();
+      }
     }
     // A command that fails before it has called the agent was usually written wrongly.
     if (status == ExitCode.FAILED
@@ -101,6 +107,33 @@ public abstract class ClientCommand extends Command {
   /// Returns a client for the flags that were parsed, without running the command.
   public final Client client(Terminal terminal) {
     return new Client(clientFlags.config(terminal));
+  }
+
+  /// Returns a client for a context. No flag and none of Consul's variables apply to it.
+  ///
+  /// @throws ClientError if there is no such context, or its files cannot be read
+  protected final Client clientOf(String contextName, Terminal terminal) {
+    ClientFlags unset = ClientFlags.declare(new FlagSet(), RequestScope.AGENT);
+    var client = new Client(unset.config(ContextStore.read(terminal).get(contextName), terminal));
+    Advice.install(client, unset.options(), terminal, failed -> onRejection(failed, client));
+    client.startReuse();
+    otherClients.add(client);
+    return client;
+  }
+
+  /// Names the command's context on a terminal, if it has one. A command calls this before it
+  /// deletes or restores.
+  protected final void announceContext(Terminal terminal) {
+    Context context = clientFlags.context();
+    if (context != null && terminal.isScreen()) {
+      terminal.error("Using " + context);
+    }
+  }
+
+  /// Returns the environment for a program that the command runs.
+  protected final Map<String, String> childEnvironment(Terminal terminal) {
+    Context context = clientFlags.context();
+    return context == null ? terminal.environment() : context.forChild(terminal.environment());
   }
 
   /// Marks the flags as unused that applied to no request so far. These include a flag whose query

@@ -11,20 +11,18 @@ import org.consulkv.cli.client.Token;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
+import org.consulkv.net.Ascii;
 import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.socket.AgentAddress;
+import org.jspecify.annotations.Nullable;
 
 /// The flags with the agent's address, token and certificates, which all commands share, and the
 /// corresponding environment variables.
 ///
 /// Threading: confined to one thread.
 public final class ClientFlags {
-  private static final String AUTH = "CONSUL_HTTP_AUTH";
-  private static final String SSL = "CONSUL_HTTP_SSL";
-  private static final String SSL_VERIFY = "CONSUL_HTTP_SSL_VERIFY";
-  private static final String NAMESPACE = "CONSUL_NAMESPACE";
-  private static final String PARTITION = "CONSUL_PARTITION";
 
+  private final Flag contextName;
   private final Flag address;
   private final Flag token;
   private final Flag tokenFile;
@@ -38,6 +36,7 @@ public final class ClientFlags {
   private final Flag partition;
   private final Flag stale;
   private String tokenSource = "";
+  private @Nullable Context context;
 
   /// Declares the flags for a scope.
   public static ClientFlags declare(FlagSet flags, RequestScope scope) {
@@ -46,39 +45,43 @@ public final class ClientFlags {
 
   private ClientFlags(FlagSet flags, RequestScope scope) {
     flags.section(FlagSet.COMMON);
+    contextName =
+        flags
+            .string("context", "NAME", "Address and credentials from \"consul context list\"")
+            .orVariable(Context.VARIABLE);
     address =
         flags
             .string("http-addr", "ADDRESS", "Agent: [https://]HOST:PORT or unix://PATH")
             .byDefault(ClientConfig.DEFAULT_ADDRESS)
-            .orVariable("CONSUL_HTTP_ADDR");
+            .orVariable(Context.ADDRESS);
     token =
         flags
             .string("token", "SECRET", "Token that authorizes the requests")
-            .orVariable("CONSUL_HTTP_TOKEN");
+            .orVariable(Context.TOKEN);
     tokenFile =
         flags
             .string("token-file", "FILE", "File with a token; overrides -token")
-            .orVariable("CONSUL_HTTP_TOKEN_FILE");
+            .orVariable(Context.TOKEN_FILE);
     caFile =
         flags
             .string("ca-file", "FILE", "PEM file with the CA certificates to trust for HTTPS")
-            .orVariable("CONSUL_CACERT");
+            .orVariable(Context.CA_FILE);
     caPath =
         flags
             .string("ca-path", "DIR", "Directory with the CA certificates to trust for HTTPS")
-            .orVariable("CONSUL_CAPATH");
+            .orVariable(Context.CA_PATH);
     clientCert =
         flags
             .string("client-cert", "FILE", "Client certificate to present to the agent")
-            .orVariable("CONSUL_CLIENT_CERT");
+            .orVariable(Context.CLIENT_CERT);
     clientKey =
         flags
             .string("client-key", "FILE", "Private key of -client-cert")
-            .orVariable("CONSUL_CLIENT_KEY");
+            .orVariable(Context.CLIENT_KEY);
     tlsServerName =
         flags
             .string("tls-server-name", "NAME", "Name to expect in the agent's certificate")
-            .orVariable("CONSUL_TLS_SERVER_NAME");
+            .orVariable(Context.SERVER_NAME);
     boolean servers = scope != RequestScope.AGENT;
     datacenter =
         flags
@@ -94,12 +97,12 @@ public final class ClientFlags {
         flags
             .when(multiTenant)
             .string("namespace", "NAME", "Not available: agents refuse any namespace")
-            .orVariable(NAMESPACE);
+            .orVariable(Context.NAMESPACE);
     partition =
         flags
             .when(multiTenant)
             .string("partition", "NAME", "Not available: agents refuse any partition")
-            .orVariable(PARTITION);
+            .orVariable(Context.PARTITION);
     flags.section(FlagSet.OWN);
   }
 
@@ -107,22 +110,51 @@ public final class ClientFlags {
   public static Map<String, String> otherVariables() {
     return new TreeMap<>(
         Map.of(
-            AUTH, "USER:PASSWORD for a proxy that requires HTTP basic authentication",
-            SSL, "If true, commands connect with HTTPS (default: false)",
-            SSL_VERIFY, "If false, commands accept any certificate (default: true)"));
+            Context.AUTH, "USER:PASSWORD for a proxy that requires HTTP basic authentication",
+            Context.SSL, "If true, commands connect with HTTPS (default: false)",
+            Context.SSL_VERIFY, "If false, commands accept any certificate (default: true)"));
   }
 
-  /// Returns the configuration. Flags take precedence over environment variables.
+  /// Returns the configuration. Flags take precedence over the context, or without one, over
+  /// environment variables.
   ClientConfig config(Terminal terminal) {
-    Map<String, String> environment = terminal.environment();
-    Token secret = token(terminal);
-    requireEncryption(terminal, secret);
+    context = findContext(terminal);
+    return config(
+        context == null ? terminal.environment() : context.applyTo(terminal.environment()));
+  }
+
+  /// Returns the configuration of a context, for flags that were not parsed.
+  ClientConfig config(Context named, Terminal terminal) {
+    context = named;
+    return config(named.applyTo(terminal.environment()));
+  }
+
+  /// The context that [#config] has used; null for none.
+  @Nullable Context context() {
+    return context;
+  }
+
+  private @Nullable Context findContext(Terminal terminal) {
+    boolean hasAddress = address.isSet() && !address.text().isEmpty();
+    if (!contextName.isSet()) {
+      return hasAddress ? null : ContextStore.current(terminal);
+    } else if (contextName.text().equals(Context.NONE)) {
+      return null;
+    } else if (hasAddress) {
+      throw new ClientError("-context and -http-addr both name an agent. Remove one");
+    }
+    return ContextStore.read(terminal).get(contextName.text());
+  }
+
+  private ClientConfig config(Map<String, String> environment) {
+    Token secret = token(environment);
+    requireEncryption(environment, secret);
     return new ClientConfig(
         address.textOrVariable(environment),
         secret,
-        terminal.environment(AUTH),
-        isOn(terminal, SSL, false),
-        isOn(terminal, SSL_VERIFY, true),
+        environment.getOrDefault(Context.AUTH, ""),
+        isOn(environment, Context.SSL, false),
+        isOn(environment, Context.SSL_VERIFY, true),
         caFile.textOrVariable(environment),
         caPath.textOrVariable(environment),
         clientCert.textOrVariable(environment),
@@ -136,15 +168,16 @@ public final class ClientFlags {
   }
 
   /// Refuses to send a token in plain text that the environment names beside an HTTPS address.
-  private void requireEncryption(Terminal terminal, Token secret) {
+  private void requireEncryption(Map<String, String> environment, Token secret) {
     if (!tokenSource.startsWith(token.variable())
-        || !terminal.environment(address.variable()).startsWith("https://")
+        || !Ascii.lower(environment.getOrDefault(Context.ADDRESS, "").strip())
+            .startsWith("https://")
         || secret.secret().isEmpty()) {
       return;
     }
     AgentAddress target =
         AgentAddress.parse(
-            address.textOrVariable(terminal.environment()), isOn(terminal, SSL, false));
+            address.textOrVariable(environment), isOn(environment, Context.SSL, false));
     if (!target.tls() && !target.unix()) {
       throw new ClientError(
           "the token of "
@@ -160,7 +193,15 @@ public final class ClientFlags {
     if (!usage.anyAttempt()) {
       for (Flag flag :
           List.of(
-              address, token, tokenFile, caFile, caPath, clientCert, clientKey, tlsServerName)) {
+              contextName,
+              address,
+              token,
+              tokenFile,
+              caFile,
+              caPath,
+              clientCert,
+              clientKey,
+              tlsServerName)) {
         flag.setUsed(false);
       }
     }
@@ -171,17 +212,17 @@ public final class ClientFlags {
 
   /// A token file takes precedence over a token, and flags over the environment. Empty values and
   /// files count as not set. The result follows the file that has the token, or else the first.
-  private Token token(Terminal terminal) {
+  private Token token(Map<String, String> environment) {
     String file = tokenFile.text();
     String secret = secret("-token-file", file, "-token", token.text());
     if (secret.isEmpty()) {
-      String inherited = terminal.environment(tokenFile.variable());
+      String inherited = environment.getOrDefault(tokenFile.variable(), "");
       secret =
           secret(
               tokenFile.variable(),
               inherited,
               token.variable(),
-              terminal.environment(token.variable()));
+              environment.getOrDefault(token.variable(), ""));
       file = file.isEmpty() || tokenSource.startsWith(tokenFile.variable()) ? inherited : file;
     }
     return Token.inFile(file, secret);
@@ -195,6 +236,13 @@ public final class ClientFlags {
 
   /// Names these flags for hints. Call it after [#config], which finds the token.
   Advice.Options options() {
+    if (context != null) {
+      return new Advice.Options(
+          "\"consul context add -replace\" for the context " + context.name(),
+          "-token or -token-file",
+          tokenSource.startsWith("-") ? tokenSource : "the context " + context.name(),
+          "-");
+    }
     return new Advice.Options(
         "-http-addr or CONSUL_HTTP_ADDR",
         "-token, -token-file or CONSUL_HTTP_TOKEN",
@@ -211,8 +259,9 @@ public final class ClientFlags {
     }
   }
 
-  private static boolean isOn(Terminal terminal, String variable, boolean defaultValue) {
-    String value = terminal.environment(variable);
+  private static boolean isOn(
+      Map<String, String> environment, String variable, boolean defaultValue) {
+    String value = environment.getOrDefault(variable, "");
     if (value.isEmpty()) {
       return defaultValue;
     }
