@@ -66,6 +66,7 @@ nav:
       - Web interface: guides/web-interface.md
       - Monitoring: guides/monitoring.md
       - Backup and restore: guides/backup.md
+      - A second site: guides/second-site.md
       - Upgrade and downgrade: guides/upgrade.md
       - Rate limits and overload: guides/rate-limits.md
   - Handle failures:

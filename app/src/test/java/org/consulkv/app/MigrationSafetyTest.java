@@ -116,6 +116,26 @@ class MigrationSafetyTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, -ttl=1h, expiring=1", "true, -flags=1, earlier versions of keys"})
+  void followsASourceWhoseDataWouldBeLostOnlyIfForced(boolean history, String flag, String lost)
+      throws IOException {
+    try (var old = new TestAgent("kv_history { enabled = " + history + " }");
+        var next = new TestAgent("")) {
+      Await.until(() -> !history || old.get("/v1/kv-history/a").startsWith("404"));
+      for (String value : List.of("1", "2")) {
+        assertThat(old.consul("kv", "put", flag, "a", value)).startsWith("Success");
+      }
+      String from = "-from=127.0.0.1:" + old.port;
+
+      assertThat(next.consul("migrate", "follow", "-switch", from))
+          .startsWith("1 ")
+          .contains(lost, "-force", "docs/guides/second-site.md");
+      assertThat(next.get("/v1/kv/a")).startsWith("404");
+      assertThat(next.consul("migrate", "follow", "-switch", "-force", from)).contains("Switched");
+    }
+  }
+
   @Test
   void warnsThatConsulGetsNoHistoryOrFencingNumbers() throws IOException {
     try (var agent = new TestAgent("kv_history { enabled = true }\nconnect { enabled = true }")) {

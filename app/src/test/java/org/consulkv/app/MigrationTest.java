@@ -87,8 +87,11 @@ class MigrationTest {
         .formatted(token);
   }
 
+  /// Like Consul, it keeps no history of keys.
   static TestAgent secured(String name, String token) throws IOException {
-    var agent = new TestAgent("node_name = \"" + name + "\"\n" + acl(token));
+    var agent =
+        new TestAgent(
+            "node_name = \"" + name + "\"\nkv_history { enabled = false }\n" + acl(token));
     Await.until(() ->
         agent.get("/v1/acl/tokens?token=" + token).contains("Anonymous")
             && agent.get("/v1/catalog/nodes?token=" + token).contains(name));

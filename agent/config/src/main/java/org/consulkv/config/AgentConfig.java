@@ -248,9 +248,10 @@ public record AgentConfig(
             "bootstrap_expect",
             "'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
       }
-      boolean replica = values.flag("read_replica");
+      // A read replica may share the voters' configuration, but never starts a cluster.
+      boolean replica = server && values.flag("read_replica");
       return new RoleConfig(
-          dev, server, bootstrap || expect == 1, expect == 1 ? 0 : expect, server && replica);
+          dev, server, !replica && (bootstrap || expect == 1), expect == 1 ? 0 : expect, replica);
     }
 
     /// Whether this server may bootstrap a cluster without waiting for other servers.

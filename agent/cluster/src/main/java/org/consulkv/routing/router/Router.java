@@ -121,11 +121,12 @@ public final class Router implements AutoCloseable {
     onUnreachable = action;
   }
 
-  /// Whether enough other servers are alive, according to gossip, to have a leader without this
-  /// server.
+  /// Whether enough voters are alive, according to gossip, to have a leader without any one of
+  /// them.
   public boolean othersHaveMajority() {
-    List<ServerInfo> all = directory.servers(config.datacenter());
-    return all.stream().filter(ServerInfo::alive).count() - 1 > all.size() / 2;
+    List<ServerInfo> voters =
+        directory.servers(config.datacenter()).stream().filter(ServerInfo::voter).toList();
+    return voters.stream().filter(ServerInfo::alive).count() - 1 > voters.size() / 2;
   }
 
   void reportReach(boolean reached) {

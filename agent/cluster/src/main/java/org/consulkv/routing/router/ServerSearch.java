@@ -143,6 +143,7 @@ public final class ServerSearch implements Receivers {
     if (!remote) {
       router.reportReach(true);
     }
+    selector.reached(server, true);
     boolean isSlow = answer.isDueAtOnce() && hasLasted(SLOW);
     if (isSlow) {
       selector.failed(server);
@@ -169,6 +170,7 @@ public final class ServerSearch implements Receivers {
       return;
     }
     selector.failed(server);
+    selector.reached(server, failure.reason() == NO_LEADER);
     lastFailure = failure;
     lacksLeader |= failure.reason() == NO_LEADER;
     if (!remote && failure.reason() == NO_LEADER) {

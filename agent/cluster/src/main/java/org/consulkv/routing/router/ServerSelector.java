@@ -3,8 +3,10 @@ package org.consulkv.routing.router;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// failed a call is not preferred at the next few shuffles, because this agent may be unable to
 /// reach it.
 ///
+/// Read replicas come last, because they may be at another site. That does not apply while this
+/// agent has failed to reach each voter since the last shuffle.
+///
 /// Threading: guarded by its own lock.
 final class ServerSelector {
   /// The most agents of a cluster whose client agents prefer the leader.
@@ -40,6 +45,7 @@ final class ServerSelector {
   private final IntSupplier agents;
   private final RandomSource randomSource;
   private final List<String> order = new ArrayList<>();
+  private final Set<String> unreachable = new HashSet<>();
 
   /// The last reported leader; null if there is none, or this agent does not prefer it.
   private @Nullable ServerInfo leader;
@@ -66,11 +72,22 @@ final class ServerSelector {
     calls++;
     List<ServerInfo> all = servers.get();
     updateOrder(all);
+    boolean votersFirst = false;
+    for (ServerInfo server : all) {
+      if (!server.alive()) {
+        unreachable.remove(server.id()); // it gets another chance when it returns
+      } else if (server.voter() && !unreachable.contains(server.id())) {
+        votersFirst = true;
+      }
+    }
+
     List<Choice> choices = new ArrayList<>(order.size());
+    int preferred = 0;
     for (String id : order) {
       for (ServerInfo server : all) {
         if (server.alive() && server.id().equals(id)) {
-          choices.add(new Choice(id, server.address()));
+          int place = server.voter() || !votersFirst ? preferred++ : choices.size();
+          choices.add(place, new Choice(id, server.address()));
         }
       }
     }
@@ -94,6 +111,15 @@ final class ServerSelector {
     }
     if (leader != null && leader.id().equals(id)) {
       avoidedShuffles = AVOIDED_SHUFFLES;
+    }
+  }
+
+  /// Records whether a call has reached a server.
+  synchronized void reached(String id, boolean isReached) {
+    if (isReached) {
+      unreachable.remove(id);
+    } else {
+      unreachable.add(id);
     }
   }
 
@@ -137,6 +163,7 @@ final class ServerSelector {
   synchronized void shuffle() {
     isBusy = calls > MAX_QUIET_CALLS;
     calls = 0;
+    unreachable.clear();
     for (int i = order.size() - 1; i > 0; i--) {
       int other = (int) randomSource.below(i + 1L);
       String moved = order.get(i);

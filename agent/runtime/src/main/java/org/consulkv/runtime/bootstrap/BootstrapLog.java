@@ -17,7 +17,8 @@ import org.consulkv.ports.LogStatus.Peer;
 
 /// The log of a server that may have to bootstrap a cluster. On the server that starts the cluster,
 /// it accepts commands only when `bootstrap_expect` servers have a vote. So no write is
-/// acknowledged by a cluster that does not survive the bootstrap.
+/// acknowledged by a cluster that does not survive the bootstrap. An only voter with read replicas
+/// waits in the same way for the [RecoveryDetector].
 ///
 /// Threading: thread-safe; one lock guards changes and serializes listeners.
 public final class BootstrapLog<R> extends ForwardingLog<R> {
@@ -53,7 +54,7 @@ public final class BootstrapLog<R> extends ForwardingLog<R> {
   }
 
   /// Accepts commands from now on.
-  synchronized void serve() {
+  public synchronized void serve() {
     if (!serves) {
       serves = true;
       if (leads) {

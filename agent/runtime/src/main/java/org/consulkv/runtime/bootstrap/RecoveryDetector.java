@@ -33,15 +33,21 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
   /// Minimum time between comparisons, for example while messages are refused.
   static final Duration MIN_PAUSE = Duration.ofMillis(200);
 
+  /// Calls to a read replica in the first comparison. It may be at another site, where the first
+  /// TLS handshake of a process can outlast one call.
+  private static final int REPLICA_ATTEMPTS = 3;
+
   private final ClusterStateFile file;
   private final ClusterIdentityClient client;
   private final Timers timers;
   private final Executor blockingExecutor;
   private final Consumer<String> stop;
 
+  private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
   private volatile Stage stage = Stage.NEW;
   private volatile Encoded encoded = new Encoded(ClusterIdentity.NONE, Bytes.EMPTY);
   private volatile Supplier<? extends Collection<InetSocketAddress>> others = List::of;
+  private volatile List<InetSocketAddress> replicas = List.of();
   private boolean comparing;
   private boolean runAgain;
 
@@ -89,9 +95,18 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
   /// Starts to compare identities.
   ///
   /// @param servers the known addresses of the other servers
-  public void start(Supplier<? extends Collection<InetSocketAddress>> servers) {
+  /// @param readReplicas those of them that the log lists as read replicas
+  public void start(
+      Supplier<? extends Collection<InetSocketAddress>> servers,
+      List<InetSocketAddress> readReplicas) {
+    replicas = List.copyOf(readReplicas);
     others = servers;
     compare();
+  }
+
+  /// Runs an action once the first comparison has found no newer identity.
+  public void whenConfirmed(Runnable action) {
+    AsyncErrors.report(confirmed.thenRun(action));
   }
 
   /// Compares soon, because the servers changed or one refuses Raft messages.
@@ -114,22 +129,36 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
       cancelNext();
     }
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> compareAll(own)), (_, failure) -> compared(failure));
+        AsyncErrors.attempt(() -> compareAll(own)),
+        (_, failure) -> {
+          compared(failure);
+          if (mayVote()) {
+            confirmed.complete(null);
+          }
+        });
   }
 
   private CompletableFuture<Void> compareAll(ClusterIdentity own) {
     return CompletableFuture.allOf(
         others.get().stream()
-            .map(server -> compare(server, own))
+            .map(server ->
+                compare(
+                    server,
+                    own,
+                    stage == Stage.NEW && replicas.contains(server) ? REPLICA_ATTEMPTS : 1))
             .toArray(CompletableFuture[]::new));
   }
 
   /// Completes in any case, because a server may be down or still starting.
-  private CompletableFuture<Void> compare(InetSocketAddress server, ClusterIdentity own) {
+  private CompletableFuture<Void> compare(
+      InetSocketAddress server, ClusterIdentity own, int attempts) {
     return CompletableFuture.completedFuture(server)
         .thenCompose(address -> client.exchange(address, own))
         .thenAccept(this::received)
-        .exceptionally(_ -> null);
+        .exceptionallyCompose(_ ->
+            attempts > 1
+                ? compare(server, own, attempts - 1)
+                : CompletableFuture.completedFuture(null));
   }
 
   /// @param failure why no server could be called; then this server does not vote yet

@@ -113,13 +113,27 @@ record ServerLog(
     RatisLogConfig settings = settings(config, reloadable, nodeId, directory, members, observer);
     try {
       DurableLog<Outcome> raft = logs.start(settings, store, fatal, servers, rpcMethods, recovery);
-      BootstrapLog<Outcome> log = BootstrapLog.of(raft, file.isBootstrapping());
+      // An only voter needs no votes, so it would lead before it learns of a promoted replica.
+      List<Peer> peers = raft.status().peers();
+      boolean asksReplicas =
+          !file.isBootstrapping()
+              && peers.size() > 1
+              && peers.stream().allMatch(peer -> peer.voter() == peer.id().equals(nodeId));
+      BootstrapLog<Outcome> log = BootstrapLog.of(raft, file.isBootstrapping() || asksReplicas);
+      if (asksReplicas) {
+        recovery.whenConfirmed(log::serve);
+      }
       log.onLeadership(leads -> {
         if (leads && file.cluster().isEmpty()) { // written by a release without cluster identities
           boolean _ = file.adopt(dependencies.randomSource().uuid().toString());
         }
       });
-      recovery.start(() -> otherServers(nodeId, servers.servers(), log.rawStatus()));
+      recovery.start(
+          () -> otherServers(nodeId, servers.servers(), log.rawStatus()),
+          peers.stream()
+              .filter(peer -> !peer.voter())
+              .flatMap(peer -> peer.socketAddress().stream())
+              .toList());
       servers.onChange(recovery::compareSoon);
       CompletableFuture<Void> opened =
           raft.opened()

@@ -63,12 +63,28 @@ class RecoveryDetectorTest {
           List.of(others).stream()
               .map(name -> InetSocketAddress.createUnresolved(name, 8300))
               .toList();
-      detector.start(() -> addresses);
+      detector.start(() -> addresses, List.of());
     }
 
     boolean accepts(SimulatedServer other) {
       return detector.accepts(other.detector.identity());
     }
+  }
+
+  @Test
+  void waitsLongerForAReadReplicaBeforeItVotes() {
+    List<InetSocketAddress> replica = List.of(InetSocketAddress.createUnresolved("s2", 8300));
+    var confirmations = new AtomicInteger();
+    silent.add("s2");
+    s1.detector.whenConfirmed(confirmations::incrementAndGet);
+    s1.detector.start(() -> replica, replica);
+
+    time.advance(TIMEOUT.multipliedBy(2));
+    assertThat(s1.detector.mayVote()).isFalse();
+    assertThat(confirmations).hasValue(0);
+    time.advance(TIMEOUT);
+    assertThat(s1.detector.mayVote()).isTrue();
+    assertThat(confirmations).hasValue(1);
   }
 
   private SimulatedServer s1;
@@ -126,12 +142,14 @@ class RecoveryDetectorTest {
   @Test
   void doesNotVoteBeforeItKnowsTheOtherServers() {
     AtomicInteger tries = new AtomicInteger();
-    s1.detector.start(() -> {
-      if (tries.incrementAndGet() < 3) {
-        throw new IllegalStateException("the log is not started");
-      }
-      return List.of(InetSocketAddress.createUnresolved("s3", 8300));
-    });
+    s1.detector.start(
+        () -> {
+          if (tries.incrementAndGet() < 3) {
+            throw new IllegalStateException("the log is not started");
+          }
+          return List.of(InetSocketAddress.createUnresolved("s3", 8300));
+        },
+        List.of());
     assertThat(s1.detector.mayVote()).isFalse();
     time.advance(RecoveryDetector.MIN_PAUSE.multipliedBy(3));
     assertThat(s1.detector.mayVote()).isFalse();

@@ -202,7 +202,8 @@ public final class Lookup {
   private Answer service(
       InstanceAnswers answers, InstanceSet all, OfService name, Question question) {
     return answers.answer(
-        usable(atPort(tagged(all, name.tag()), name.port())),
+        ServerAnswers.withoutReplicas(
+            name.service(), usable(atPort(tagged(all, name.tag()), name.port()))),
         question,
         zone.serviceTtl(name.service()),
         Order.ANY);

@@ -3,11 +3,14 @@ package org.consulkv.dns.lookup;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.catalog.HealthFilter;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
 import org.xbill.DNS.Name;
@@ -42,10 +45,25 @@ final class ServerAnswers {
         Rcode.NOERROR, List.of(RecordGroup.of(soa)), Order.FIXED, 0, authority, extras);
   }
 
+  /// Omits the read replicas from the servers, because they may be at another site, unless no voter
+  /// would remain. Other services are unchanged.
+  static InstanceSet withoutReplicas(String service, InstanceSet usable) {
+    if (!FoldedName.same(service, SERVERS)) {
+      return usable;
+    }
+    List<Health> voters = usable.instances().stream().filter(one -> !isReplica(one)).toList();
+    return voters.isEmpty() ? usable : usable.with(voters);
+  }
+
+  private static boolean isReplica(Health server) {
+    Map<String, String> meta = server.service().meta();
+    return meta != null && "true".equals(meta.get("read_replica"));
+  }
+
   private List<RecordGroup> servers(CatalogReader catalog) {
     List<RecordGroup> servers = new ArrayList<>();
-    for (Health server :
-        catalog.health(SERVERS).admittedBy(HealthFilter.NOT_CRITICAL).instances()) {
+    InstanceSet usable = catalog.health(SERVERS).admittedBy(HealthFilter.NOT_CRITICAL);
+    for (Health server : withoutReplicas(SERVERS, usable).instances()) {
       server(server.node()).ifPresent(servers::add);
     }
     return servers;

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.base.file.FileInput;
 import org.consulkv.base.file.TemporaryFile;
 import org.consulkv.cli.client.Client;
@@ -48,6 +50,13 @@ final class Follower {
           "/v1/acl/roles",
           "/v1/acl/auth-methods",
           "/v1/acl/binding-rules");
+
+  /// Only consul-kv sends it, for what Consul's format cannot express.
+  private static final String OMITTED = "X-Consul-Snapshot-Omitted";
+
+  /// Omissions that describe the old cluster itself, and are no data of its users.
+  private static final List<String> RUNTIME_STATE =
+      List.of("entries of the activity log", "roots of auto_encrypt", "fencing numbers");
 
   private final Client source;
   private final Token sourceToken;
@@ -152,7 +161,7 @@ final class Follower {
           },
           bytes);
       snapshotIndex = snapshot.header("X-Consul-Index");
-      String omitted = snapshot.header("X-Consul-Snapshot-Omitted");
+      String omitted = snapshot.header(OMITTED);
       if (!omitted.isEmpty() && reported.add(omitted.replaceAll("\\d", ""))) {
         terminal.error("Warning: the snapshot omits " + omitted);
       }
@@ -167,11 +176,29 @@ final class Follower {
 
   private Response requestSnapshot(Progress progress) {
     progress.step("Waiting for the snapshot");
-    return source
-        .get("/v1/snapshot")
-        .param("format", "consul")
-        .param("force", String.valueOf(forced))
-        .sendOk();
+    Response snapshot =
+        source
+            .get("/v1/snapshot")
+            .param("format", "consul")
+            .param("force", String.valueOf(forced))
+            .sendExpecting(200, 409);
+    String lost =
+        Stream.of(snapshot.header(OMITTED).split(" \\| ", -1))
+            .filter(what -> !what.isEmpty() && RUNTIME_STATE.stream().noneMatch(what::contains))
+            .collect(Collectors.joining("; "));
+    if (snapshot.status() == 200 && (forced || lost.isEmpty())) {
+      return snapshot;
+    }
+
+    try (snapshot) {
+      throw new CommandError(
+          "Refused, because the copy would lose data: "
+              + (snapshot.status() == 409
+                  ? snapshot.text().strip()
+                  : lost + "; accept that with -force"),
+          List.of(
+              "To keep all data of consul-kv at another site, see docs/guides/second-site.md."));
+    }
   }
 
   private void upload(Supplier<InputStream> snapshot, long bytes) {

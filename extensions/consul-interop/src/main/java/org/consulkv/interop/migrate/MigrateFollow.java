@@ -36,7 +36,7 @@ final class MigrateFollow extends ClientCommand {
       flags.toggle(
           "overwrite", "Lets the first copy discard data that the new cluster already has");
   private final Flag force =
-      flags.toggle("force", "Copies from consul-kv even if keys lose TTLs or health checks");
+      flags.toggle("force", "Copies from consul-kv even if data is lost, such as TTLs");
   private final Flag switchNow =
       flags.toggle("switch", "Switches at once instead of reading standard input");
 

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /// An HTTP client of one node that never retries a write.
 ///
@@ -35,22 +36,27 @@ public final class Client implements AutoCloseable {
     this(() -> base, () -> token);
   }
 
+  /// For HTTPS, without a token.
+  public Client(String base, SSLContext trust) {
+    this(() -> base, () -> "", http().sslContext(trust).build());
+  }
+
   /// For a node whose address may change: `base` is read for every request.
   Client(Supplier<String> base, Supplier<String> token) {
-    this(
-        base,
-        token,
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .executor(Runnable::run) // saves several thread switches per request
-            .build());
+    this(base, token, http().build());
   }
 
   private Client(Supplier<String> base, Supplier<String> token, HttpClient http) {
     this.token = token;
     this.base = base;
     this.http = http;
+  }
+
+  private static HttpClient.Builder http() {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(Duration.ofSeconds(5))
+        .executor(Runnable::run); // saves several thread switches per request
   }
 
   /// Returns a client with another token, which is read for every request. Both share their

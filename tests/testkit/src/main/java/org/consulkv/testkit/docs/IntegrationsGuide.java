@@ -12,10 +12,15 @@ public final class IntegrationsGuide {
 
   /// Returns the text of a file, without the line that names it.
   public static String file(String name) throws IOException {
+    return file(PAGE, name);
+  }
+
+  /// The same for another page.
+  public static String file(String page, String name) throws IOException {
     Matcher block =
-        Pattern.compile("(?s)```\\w+\n# " + Pattern.quote(name) + "\n(.*?)```").matcher(read(PAGE));
+        Pattern.compile("(?s)```\\w+\n# " + Pattern.quote(name) + "\n(.*?)```").matcher(read(page));
     if (!block.find()) {
-      throw new AssertionError(PAGE + " has no file " + name);
+      throw new AssertionError(page + " has no file " + name);
     }
     return block.group(1);
   }
@@ -26,7 +31,7 @@ public final class IntegrationsGuide {
   }
 
   /// Reads a page by its path in the repository.
-  static String read(String page) throws IOException {
+  public static String read(String page) throws IOException {
     for (Path root = Path.of("").toAbsolutePath(); root != null; root = root.getParent()) {
       if (Files.exists(root.resolve(page))) {
         return Files.readString(root.resolve(page));

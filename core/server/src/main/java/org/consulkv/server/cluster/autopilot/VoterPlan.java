@@ -18,6 +18,9 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 /// `bootstrap_expect`. A voter that is configured as a read replica loses its vote if the others
 /// still have a majority; if it is the leader, it first transfers leadership.
 ///
+/// A failed read replica stays until another one is alive. The replicas may have been promoted, and
+/// a server that starts asks the members of its group about that before it votes.
+///
 /// Threading: stateless.
 final class VoterPlan {
   /// Failed servers are not removed if fewer voters than this would remain.
@@ -131,7 +134,9 @@ final class VoterPlan {
               && candidate.unchanged().compareTo(config.serverStabilizationTime()) >= 0;
       if (failed
           && config.cleanupDeadServers()
-          && (!peer.voter() || isReplaced(inRaft, inPool, expect, config))) {
+          && (peer.voter()
+              ? isReplaced(inRaft, inPool, expect, config)
+              : hasReplica(inRaft, inPool))) {
         return Optional.of(new Step.Remove(peer.id(), "it has failed and was replaced"));
       }
     }
@@ -161,6 +166,13 @@ final class VoterPlan {
       Map<String, Peer> inRaft, Map<String, Candidate> inPool, int expect, AutopilotConfig config) {
     long least = Math.max(Math.max(MIN_VOTERS, expect), config.minQuorum());
     return Long.compareUnsigned(alive(inRaft, inPool, null), least) >= 0;
+  }
+
+  private static boolean hasReplica(Map<String, Peer> inRaft, Map<String, Candidate> inPool) {
+    return inRaft.values().stream()
+        .filter(peer -> !peer.voter())
+        .map(peer -> inPool.get(peer.id()))
+        .anyMatch(candidate -> candidate != null && candidate.alive());
   }
 
   private static boolean keepsMajority(

@@ -340,13 +340,15 @@ public final class StateUpgrade {
         .exceptionally(_ -> Support.NO_ANSWER);
   }
 
-  /// This server, the members of the Raft group, and the servers that may join it, by id. The value
-  /// is empty for one that is not in the pool.
+  /// This server, the voters, and the other servers that are alive, by id. The value is empty for
+  /// one that is not in the pool.
   private Map<String, Optional<ClusterMember>> servers() {
     LogStatus status = log.status();
     Map<String, Optional<ClusterMember>> servers = new TreeMap<>();
     servers.put(status.id(), Optional.empty());
-    status.peers().forEach(peer -> servers.put(peer.id(), Optional.empty()));
+    status.peers().stream()
+        .filter(LogStatus.Peer::voter)
+        .forEach(peer -> servers.put(peer.id(), Optional.empty()));
     for (ClusterMember member : pool.members()) {
       // A renamed server is in the pool twice, and the member that is alive counts.
       Optional<ClusterMember> known = servers.get(member.id());

@@ -83,6 +83,22 @@ class AutopilotTest {
   }
 
   @Test
+  void keepsAFailedReadReplicaUntilAnotherOneIsAlive() {
+    servers = new FakeServers("a", "b", "c");
+    servers.peers.put("r", new Peer("r", "r:8300", false));
+    pool.put(FakeClusterMembers.server("r", 0, false));
+    lead(3, "a", "b", "c");
+    fails("r");
+    time.advance(Duration.ofMinutes(1));
+    assertThat(servers.changes).isEmpty();
+    assertThat(pilot.health().failureTolerance()).isOne();
+
+    pool.put(FakeClusterMembers.server("s", 0, false));
+    time.advance(STABLE);
+    assertThat(servers.changes).containsExactly("~s", "-r");
+  }
+
+  @Test
   void demotesAVoterThatReturnsAsAReadReplica() {
     servers = new FakeServers("a", "b", "c");
     pool.put(FakeClusterMembers.server("c", 0, false));
