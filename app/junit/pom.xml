@@ -43,6 +43,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -79,7 +84,6 @@
             <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
-              <goal>copy</goal>
             </goals>
             <configuration>
               <outputDirectory>${project.build.outputDirectory}/META-INF/consul-kv-agent</outputDirectory>
@@ -89,13 +93,6 @@
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>
               <overWriteSnapshots>true</overWriteSnapshots>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-simple</artifactId>
-                  <version>${slf4j.version}</version>
-                </artifactItem>
-              </artifactItems>
             </configuration>
           </execution>
         </executions>

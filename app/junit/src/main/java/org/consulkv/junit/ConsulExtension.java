@@ -2,14 +2,19 @@ package org.consulkv.junit;
 
 import java.util.Optional;
 import org.consulkv.client.ConsulClient;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
 
 /// Implements [ConsulTest], with the interfaces that JUnit 5 and 6 have in common.
 final class ConsulExtension
@@ -17,6 +22,8 @@ final class ConsulExtension
         TestInstancePostProcessor,
         BeforeEachCallback,
         AfterEachCallback,
+        AfterAllCallback,
+        InvocationInterceptor,
         ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(ConsulExtension.class);
@@ -50,7 +57,45 @@ final class ConsulExtension
 
   @Override
   public void afterEach(ExtensionContext context) {
-    consul(context).endTest();
+    TestConsul consul = consul(context);
+    printIfFailed(context, consul, context.getExecutionException());
+    try {
+      consul.endTest();
+    } catch (RuntimeException e) {
+      printIfFailed(context, consul, Optional.of(e));
+      throw e;
+    }
+  }
+
+  /// Covers the failures of `@BeforeAll` and `@AfterAll` methods. It starts no agent.
+  @Override
+  public void afterAll(ExtensionContext context) {
+    Resource resource = resource(owner(context));
+    if (resource != null) {
+      printIfFailed(context, resource.consul(), context.getExecutionException());
+    }
+  }
+
+  /// The failure of a dynamic test does not reach [#afterEach].
+  @Override
+  public void interceptDynamicTest(
+      Invocation<@Nullable Void> invocation,
+      DynamicTestInvocationContext test,
+      ExtensionContext context)
+      throws Throwable {
+    try {
+      invocation.proceed();
+    } catch (Throwable e) {
+      printIfFailed(context, consul(context), Optional.of(e));
+      throw e;
+    }
+  }
+
+  private static void printIfFailed(
+      ExtensionContext context, TestConsul consul, Optional<Throwable> outcome) {
+    if (outcome.filter(it -> !(it instanceof TestAbortedException)).isPresent()) {
+      consul.log().print(context.getDisplayName());
+    }
   }
 
   @Override
@@ -67,17 +112,24 @@ final class ConsulExtension
 
   /// Returns the agents of the innermost annotated class, and starts them on first use.
   private static TestConsul consul(ExtensionContext context) {
-    Optional<ConsulTest> settings =
-        AnnotationSupport.findAnnotation(context.getElement(), ConsulTest.class);
-    if (settings.isEmpty()) {
-      return consul(context.getParent().orElseThrow());
-    }
-    ExtensionContext.Store store = context.getStore(NAMESPACE);
-    Resource resource = store.get(context.getRequiredTestClass(), Resource.class);
+    ExtensionContext owner = owner(context);
+    Resource resource = resource(owner);
     if (resource == null) {
-      resource = new Resource(new TestConsul(settings.get(), AgentLauncher.launch()));
-      store.put(context.getRequiredTestClass(), resource);
+      resource = new Resource(new TestConsul(settings(owner).orElseThrow()));
+      owner.getStore(NAMESPACE).put(owner.getRequiredTestClass(), resource);
     }
     return resource.consul();
+  }
+
+  private static ExtensionContext owner(ExtensionContext context) {
+    return settings(context).isPresent() ? context : owner(context.getParent().orElseThrow());
+  }
+
+  private static Optional<ConsulTest> settings(ExtensionContext context) {
+    return AnnotationSupport.findAnnotation(context.getElement(), ConsulTest.class);
+  }
+
+  private static @Nullable Resource resource(ExtensionContext owner) {
+    return owner.getStore(NAMESPACE).get(owner.getRequiredTestClass(), Resource.class);
   }
 }

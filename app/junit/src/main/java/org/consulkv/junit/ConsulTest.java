@@ -13,7 +13,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Starts an agent or a cluster for a test class and its nested classes. Methods and constructors
 /// can have parameters of the types [TestConsul] and [org.consulkv.client.ConsulClient].
 ///
-/// The tests of a class share the agent, so they run one at a time.
+/// The tests of a class share the agent, so they run one at a time. The log of the agents and of
+/// the injected clients is printed only for a failure.
 @Documented
 @Inherited
 @Target(ElementType.TYPE)

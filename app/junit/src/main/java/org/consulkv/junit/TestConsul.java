@@ -25,7 +25,11 @@ public final class TestConsul {
       List.of("spring.cloud.consul.", "consul.client.");
 
   private final ConsulTest settings;
+  private final TestLog log = new TestLog();
+
+  /// Executes the commands of `embedded.internal.ClusterControl`.
   private final UnaryOperator<String> control;
+
   private final List<URI> addresses = new ArrayList<>();
   private final int dnsPort;
   private final Map<String, Optional<String>> replacedProperties = new HashMap<>();
@@ -33,10 +37,9 @@ public final class TestConsul {
   private final Map<Integer, ConsulClient> testClients = new ConcurrentHashMap<>();
   private volatile boolean inTest;
 
-  /// @param control executes the commands of `embedded.internal.ClusterControl`
-  TestConsul(ConsulTest settings, UnaryOperator<String> control) {
+  TestConsul(ConsulTest settings) {
     this.settings = settings;
-    this.control = control;
+    this.control = AgentLauncher.launch(log::add);
     String[] started;
     try {
       started =
@@ -44,7 +47,8 @@ public final class TestConsul {
               .apply(
                   "start " + settings.servers() + " " + URLEncoder.encode(settings.config(), UTF_8))
               .split(" ", -1);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
+      log.print("the failed start");
       send("stop");
       throw e;
     }
@@ -86,7 +90,11 @@ public final class TestConsul {
     return (inTest ? testClients : classClients)
         .computeIfAbsent(
             server,
-            number -> ConsulClient.builder(address(number)).token(settings.token()).build());
+            number ->
+                ConsulClient.builder(address(number))
+                    .token(settings.token())
+                    .onError(log::addError)
+                    .build());
   }
 
   /// Moves the servers' clock forward, and returns when the keys, sessions, TTL checks and lock
@@ -131,10 +139,15 @@ public final class TestConsul {
     send("heal");
   }
 
+  TestLog log() {
+    return log;
+  }
+
   void beginTest() {
     if (settings.reset()) {
       send("checkpoint");
     }
+    log.clear();
     inTest = true;
   }
 

@@ -34,7 +34,7 @@ record ConfigNode(String key, List<Layer> layers) {
     private String inline() {
       String value = entries.getOrDefault(key, "").strip();
       if (!value.isEmpty() && entries.size() > 1) {
-        throw new IllegalArgumentException(key + " has both a value and keys below it: delete one");
+        throw new InvalidSetting(key, key + " has both a value and keys below it: delete one");
       }
       return value;
     }
@@ -42,7 +42,7 @@ record ConfigNode(String key, List<Layer> layers) {
     private Map<String, Layer> fields() {
       String value = inline();
       if (!value.isEmpty() && !value.startsWith("{")) {
-        throw new IllegalArgumentException(key + " must be a folder or a JSON object");
+        throw new InvalidSetting(key, key + " must be a folder or a JSON object");
       }
       return value.isEmpty() ? subkeys() : json(value);
     }
@@ -59,8 +59,8 @@ record ConfigNode(String key, List<Layer> layers) {
         return Collections.unmodifiableList(items);
       }
       if (value.startsWith("{")) {
-        throw new IllegalArgumentException(
-            key + " must be a folder, a JSON array or a list with commas");
+        throw new InvalidSetting(
+            key, key + " must be a folder, a JSON array or a list with commas");
       }
       if (value.startsWith("[") && !value.matches("(?s)\\[[0-9a-fA-F]*:.*")) { // not [::1]:80
         return List.copyOf(json(value).values());
@@ -93,7 +93,7 @@ record ConfigNode(String key, List<Layer> layers) {
         members(value).forEach((name, text) -> layers.put(name, ofValue(folder + name, text)));
         return layers;
       } catch (JsonError _) {
-        throw new IllegalArgumentException("the value of " + key + " is not valid JSON");
+        throw new InvalidSetting(key, "the value of " + key + " is not valid JSON");
       }
     }
   }
@@ -155,7 +155,7 @@ record ConfigNode(String key, List<Layer> layers) {
         return format.parse(layers.get(i).key(), text);
       }
     }
-    throw new IllegalArgumentException("the key " + key + " is missing");
+    throw new InvalidSetting(key, "the key " + key + " is missing");
   }
 
   /// The fields of all layers, by their exact names.
@@ -183,7 +183,8 @@ record ConfigNode(String key, List<Layer> layers) {
               .map(Map.Entry::getValue)
               .toList();
       if (spellings.size() > 1) {
-        throw new IllegalArgumentException(
+        throw new InvalidSetting(
+            spellings.get(0).key(),
             spellings.get(0).key()
                 + " and "
                 + spellings.get(1).key()

@@ -22,7 +22,13 @@ public record ConfigStatus(
   /// A configuration that the instance has tried, and does not run.
   ///
   /// @param reason for people; only its first 600 characters are published
-  public record Refusal(String version, long index, String reason) {}
+  /// @param key the one at fault, for `consul doctor` and alerts; empty if it is unknown
+  public record Refusal(String version, long index, String reason, String key) {
+    /// Creates a refusal that names no key.
+    public Refusal(String version, long index, String reason) {
+      this(version, index, reason, "");
+    }
+  }
 
   /// Copies the prefixes.
   ///
@@ -51,6 +57,9 @@ public record ConfigStatus(
       Map<String, Object> refused =
           revision(refusal.version(), isRefusalForeign ? 0 : refusal.index());
       refused.put("Reason", new String(reason, 0, reason.length));
+      if (!refusal.key().isEmpty()) {
+        refused.put("Key", refusal.key());
+      }
       notes.put("Refused", refused);
     }
     return JsonWriter.compact(notes);

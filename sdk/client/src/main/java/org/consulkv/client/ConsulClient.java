@@ -273,8 +273,9 @@ public final class ConsulClient implements AutoCloseable {
     }
 
     /// Saves the last result of each watch, configuration binding and load balancer, so that they
-    /// can start while no agent is reachable. The files contain the values of keys, and only their
-    /// owner can read them. Use a separate directory for each cluster and token.
+    /// can start while no agent is reachable; a binding also while its keys are invalid. The files
+    /// contain the values of keys, and only their owner can read them. Use a separate directory for
+    /// each cluster and token.
     public Builder stateDirectory(Path directory) {
       this.stateDirectory = directory;
       return this;

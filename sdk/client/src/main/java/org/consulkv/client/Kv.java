@@ -520,8 +520,8 @@ public final class Kv {
   /// Blocks until it has read the keys. In an outage it starts with stale data if there is any,
   /// keeps its record, and catches up; see [Watch].
   ///
-  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
-  ///   component has an unsupported type
+  /// @throws IllegalArgumentException if neither the current keys nor the saved state form a valid
+  ///   record, or a component has an unsupported type
   /// @throws ConsulException if the first read is denied, or fails and there is no saved state
   /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(String prefix, Class<T> type) {
@@ -538,8 +538,8 @@ public final class Kv {
   /// throws goes to the error handler, and it still gets the next change.
   ///
   /// @throws ConsulException if the first read is denied, or fails and there is no saved state
-  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
-  ///   component has an unsupported type
+  /// @throws IllegalArgumentException if neither the current keys nor the saved state form a valid
+  ///   record, or a component has an unsupported type
   /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(
       String prefix, Class<T> type, Consumer<? super T> listener) {
@@ -552,8 +552,8 @@ public final class Kv {
   /// keeps its record, and catches up; see [Watch].
   ///
   /// @throws ConsulException if the first read is denied, or fails and there is no saved state
-  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
-  ///   component has an unsupported type
+  /// @throws IllegalArgumentException if neither the current keys nor the saved state form a valid
+  ///   record, or a component has an unsupported type
   /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(ConfigSource source, Class<T> type) {
     return configuration(source, type, _ -> {});
@@ -568,8 +568,8 @@ public final class Kv {
   /// throws goes to the error handler, and it still gets the next change.
   ///
   /// @throws ConsulException if the first read is denied, or fails and there is no saved state
-  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
-  ///   component has an unsupported type
+  /// @throws IllegalArgumentException if neither the current keys nor the saved state form a valid
+  ///   record, or a component has an unsupported type
   /// @throws IllegalStateException if the client is closed
   public <T extends Record> ConfigBinding<T> configuration(
       ConfigSource source, Class<T> type, Consumer<? super T> listener) {

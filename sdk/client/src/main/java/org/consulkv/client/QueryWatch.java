@@ -101,6 +101,11 @@ final class QueryWatch<T> implements Watch {
     return this;
   }
 
+  /// Like [#start], for a caller that handles and saves the first result itself.
+  void follow(Consumer<? super T> listener) {
+    repeat(listener);
+  }
+
   /// Continues after [#close], and waits briefly for the first attempt to read. The watch is stale
   /// until one succeeds.
   void resume(Consumer<? super T> listener) {
@@ -137,6 +142,11 @@ final class QueryWatch<T> implements Watch {
 
   String hiddenNote() {
     return state().result().hiddenNote();
+  }
+
+  /// Returns the result that the state directory has.
+  synchronized Optional<T> saved() {
+    return Optional.ofNullable(savedValue);
   }
 
   /// Writes a result to the state directory, if it has changed.

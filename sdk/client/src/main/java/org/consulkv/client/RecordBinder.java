@@ -86,7 +86,9 @@ final class RecordBinder<T extends Record> {
       Map<Object, Object> map = new LinkedHashMap<>();
       node.fields()
           .forEach((name, field) ->
-              map.put(names.parse("each name in " + node.folder(), name), item.convert(field)));
+              map.put(
+                  names.parse(node.folder(), "each name in " + node.folder(), name),
+                  item.convert(field)));
       return Collections.unmodifiableMap(map);
     };
   }
@@ -108,9 +110,8 @@ final class RecordBinder<T extends Record> {
         return constructor.newInstance(
             components.stream().map(each -> each.convert(node)).toArray());
       } catch (InvocationTargetException e) {
-        throw new IllegalArgumentException(
-            type.getSimpleName() + " refuses the keys of " + node.folder() + ": " + e.getCause(),
-            e);
+        throw new InvalidSetting(
+            node.folder(), type.getSimpleName() + " refuses the keys of " + node.folder(), e);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot create " + type.getName(), e);
       }

@@ -119,9 +119,16 @@ public interface Registration extends Subscription {
     }
 
     /// Returns a copy that publishes the instance's configuration in a further check, which always
-    /// passes. Call [Registration#update] after a change.
+    /// passes. Call [Registration#update] after a change, unless you pass a [ConfigTracker].
     public Options withConfigStatus(Supplier<ConfigStatus> configStatus) {
       return new Options(ttl, drain, health, httpCheck, configStatus);
+    }
+
+    /// Returns a copy that publishes which keys the binding has loaded or refused, but no values.
+    /// So `consul kv put -guard` undoes a mistyped value, and `consul doctor` names its key. It
+    /// replaces an earlier binding or [status][#withConfigStatus].
+    public Options withConfig(ConfigBinding<?> binding) {
+      return withConfigStatus(binding.tracker());
     }
 
     /// Returns a copy with this HTTP check.

@@ -63,6 +63,7 @@ final class ServiceRegistration implements Registration {
   private final ServiceInstance instance;
   private final Options options;
   private final @Nullable ConfigNotes configNotes;
+  private final Subscription configChanges;
   private final boolean requiresAgentless;
   private final Registrant registrant;
   private final Background.Task task;
@@ -128,10 +129,13 @@ final class ServiceRegistration implements Registration {
             agents.clock(), this::heartbeat, Optional::empty, interval(), _ -> {}, chooser);
     presence = heartbeats.presence();
     boolean healthy = options.health().getAsBoolean();
+    configChanges =
+        status instanceof ConfigTracker tracker ? tracker.subscribe(heartbeats::wake) : () -> {};
     try {
       report(healthy);
     } catch (ConsulException e) {
       if (!e.isTransient() || e.error().isRefusedEverywhere()) {
+        configChanges.close();
         deregister(agents.timeout());
         throw e;
       }
@@ -178,6 +182,7 @@ final class ServiceRegistration implements Registration {
   synchronized void stop() {
     if (!stopped) {
       stopped = true;
+      configChanges.close();
       task.close();
       long drainNanos = TimeUnit.NANOSECONDS.convert(drainTime());
       drained.completeOnTimeout(true, drainNanos, TimeUnit.NANOSECONDS);

@@ -83,12 +83,18 @@ record ValueFormat(String expected, Function<String, Object> parser) {
     return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
   }
 
-  @SuppressWarnings("UnusedException") // the cause quotes the value, which may be a secret
   Object parse(String key, String text) {
+    return parse(key, key, text);
+  }
+
+  /// @param path as in [InvalidSetting]
+  /// @param subject names the text in an error
+  @SuppressWarnings("UnusedException") // the cause quotes the value, which may be a secret
+  Object parse(String path, String subject, String text) {
     try {
       return parser.apply(text);
     } catch (Exception _) { // a converter in Kotlin may throw a checked one
-      throw new IllegalArgumentException("the value of " + key + " must be " + expected);
+      throw new InvalidSetting(path, "the value of " + subject + " must be " + expected);
     }
   }
 

@@ -1,10 +1,7 @@
 package org.consulkv.spring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +13,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.consulkv.client.ConfigStatus;
+import org.consulkv.client.ConfigTracker;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.KvEntry;
@@ -70,12 +67,13 @@ final class ConfigRefresher
   private final BeanRefresher beans;
   private final List<ImportedKeys> atStart;
 
+  /// Null unless the application follows changes.
+  private final @Nullable ConfigTracker tracker;
+
   @SuppressWarnings("CollidingKeys") // the program chooses its imports
   private final Map<ConfigImport, ImportedKeys> unwatched = new HashMap<>();
 
   private volatile List<ImportedKeys> accepted;
-  private volatile ConfigStatus.@Nullable Refusal refusal;
-  private volatile Runnable onStatus = () -> {};
   private volatile @Nullable Session session;
   private boolean hasStarted;
 
@@ -101,28 +99,39 @@ final class ConfigRefresher
     atStart.stream()
         .filter(keys -> !keys.resource.isWatched)
         .forEach(keys -> unwatched.put(keys.resource, keys));
+    if (accepted.isEmpty()) {
+      tracker = null;
+    } else {
+      Stream<String> main = Stream.of(accepted.get(0).resource.layout.mainPrefix());
+      tracker = new ConfigTracker(Stream.concat(main, prefixes(accepted)).distinct().toList());
+      noteLoaded(true);
+    }
   }
 
-  /// Whether the application follows changes, and so has a [#status].
-  boolean isWatching() {
-    return !accepted.isEmpty();
+  /// Returns what the application runs and refuses; empty unless it follows changes.
+  Optional<ConfigTracker> tracker() {
+    return Optional.ofNullable(tracker);
   }
 
-  /// Returns what the application runs, and what it has refused since that has changed.
-  ConfigStatus status() {
-    List<ImportedKeys> state = accepted;
-    KvSnapshot loaded = state.get(0).snapshot;
-    Stream<String> main = Stream.of(state.get(0).resource.layout.mainPrefix());
-    return new ConfigStatus(
-        Stream.concat(main, prefixes(state)).distinct().toList(),
-        version(entries(state)),
-        loaded == null ? 0 : loaded.index(),
-        refusal);
+  private boolean isWatching() {
+    return tracker != null;
   }
 
-  /// Sets the listener that is called when the [#status] may have changed. It must not block.
-  void onStatus(Runnable listener) {
-    onStatus = listener;
+  private ConfigStatus.@Nullable Refusal refusal() {
+    return tracker == null ? null : tracker.get().refusal();
+  }
+
+  private void noteLoaded(boolean hasNewSettings) {
+    if (tracker != null) {
+      KvSnapshot loaded = accepted.get(0).snapshot;
+      tracker.loaded(entries(accepted), loaded == null ? 0 : loaded.index(), hasNewSettings);
+    }
+  }
+
+  private void noteRefused(KvSnapshot state, String key, String reason) {
+    if (tracker != null) {
+      tracker.refused(state.entries(), state.index(), key, reason);
+    }
   }
 
   @Override
@@ -230,6 +239,7 @@ final class ConfigRefresher
                       .orElse(keys))
               .toList();
       Set<String> names = apply(next);
+      noteLoaded(false);
       if (!names.isEmpty()) {
         StarterLog.warn(
             "the application has started with an older configuration, and has applied the saved"
@@ -240,11 +250,10 @@ final class ConfigRefresher
     } catch (RuntimeException e) {
       log(new Refused("the saved changes do not apply: " + reason(e)));
     }
-    onStatus.run();
   }
 
   private void reported(KvSnapshot state) {
-    ConfigStatus.Refusal last = refusal;
+    ConfigStatus.Refusal last = refusal();
     boolean isRefused =
         last != null
             && latest != null
@@ -252,8 +261,7 @@ final class ConfigRefresher
             && latest.entries().equals(state.entries());
     latest = state;
     if (last != null && isRefused) {
-      refusal = new ConfigStatus.Refusal(last.version(), state.index(), last.reason());
-      onStatus.run();
+      noteRefused(state, last.key(), last.reason());
     } else {
       attempt(state, FIRST_RETRY);
     }
@@ -265,15 +273,15 @@ final class ConfigRefresher
       Set<String> names =
           apply(accepted.stream().map(it -> new ImportedKeys(it.resource, state)).toList());
       accepted.forEach(keys -> save(keys, KvPrefixes.LATEST));
+      noteLoaded(!names.isEmpty());
       if (!names.isEmpty()) {
-        refusal = null;
         StarterLog.LOG.log(System.Logger.Level.INFO, "configuration refreshed changed=" + names);
       }
     } catch (RuntimeException e) {
       String reason = reason(e);
       // The default of a placeholder may be a secret, and more people can read the publication.
       String published = reason.replaceAll("(\\$\\{[^:}]*):[^}]*", "$1");
-      refusal = new ConfigStatus.Refusal(version(state.entries()), state.index(), published);
+      noteRefused(state, "", published);
       boolean retries = e instanceof BeanFailure;
       log(new Refused(reason + (retries ? " retry_in=" + retry.toSeconds() + "s" : "")));
       if (retries) {
@@ -282,11 +290,10 @@ final class ConfigRefresher
             retry,
             () ->
                 Optional.ofNullable(latest)
-                    .filter(it -> it.entries().equals(state.entries()) && refusal != null)
+                    .filter(it -> it.entries().equals(state.entries()) && refusal() != null)
                     .ifPresent(it -> attempt(it, next)));
       }
     }
-    onStatus.run();
   }
 
   /// Returns the names of the properties that have changed.
@@ -389,15 +396,6 @@ final class ConfigRefresher
         .stream()
         .flatMap(ofKey -> ofKey.stream().distinct())
         .toList();
-  }
-
-  /// Returns a name for the entries that all instances agree on. It does not depend on the values,
-  /// because a checksum would reveal a short secret.
-  private static String version(List<KvEntry> entries) {
-    var checksum = new CRC32C();
-    entries.forEach(
-        it -> checksum.update((it.key() + '@' + it.modifyIndex() + ' ').getBytes(UTF_8)));
-    return HexFormat.of().toHexDigits((int) checksum.getValue());
   }
 
   private static void log(RuntimeException error) {

@@ -80,11 +80,10 @@ final class Registrar
 
   private Registration.Options withConfigStatus(Registration.Options options) {
     ConfigRefresher config = context.getBeanProvider(ConfigRefresher.class).getIfUnique();
-    if (config == null || !config.isWatching()) {
-      return options;
-    }
-    config.onStatus(this::update);
-    return options.withConfigStatus(config::status);
+    return Optional.ofNullable(config)
+        .flatMap(ConfigRefresher::tracker)
+        .map(options::withConfigStatus)
+        .orElse(options);
   }
 
   private void update() {

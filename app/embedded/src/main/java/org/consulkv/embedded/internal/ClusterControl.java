@@ -6,6 +6,7 @@ import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.consulkv.embedded.EmbeddedCluster;
@@ -16,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: calls must not overlap.
 public final class ClusterControl implements UnaryOperator<String> {
+  private final Consumer<String> log;
   private @Nullable EmbeddedCluster cluster;
 
   /// Creates an instance without a cluster; the command `start` starts one.
-  public ClusterControl() {}
+  ///
+  /// @param log gets the entries of [CapturedLog] until the command `stop`, from any thread
+  public ClusterControl(Consumer<String> log) {
+    this.log = log;
+  }
 
   /// Executes a command, whose words are separated by spaces, and returns its result.
   @Override
@@ -27,6 +33,7 @@ public final class ClusterControl implements UnaryOperator<String> {
     List<String> words = List.of(command.split(" ", -1));
     switch (words.getFirst()) {
       case "start" -> {
+        CapturedLog.READERS.add(log);
         cluster =
             EmbeddedCluster.start(
                 Integer.parseInt(words.get(1)), URLDecoder.decode(words.get(2), UTF_8));
@@ -55,8 +62,12 @@ public final class ClusterControl implements UnaryOperator<String> {
   }
 
   private void stop() {
-    if (cluster != null) {
-      cluster.close();
+    try {
+      if (cluster != null) {
+        cluster.close();
+      }
+    } finally {
+      CapturedLog.READERS.remove(log);
     }
   }
 }

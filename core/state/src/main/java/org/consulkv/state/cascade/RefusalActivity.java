@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The row has no reason, because that of some publishers quotes values, and rows travel to chats.
 final class RefusalActivity {
   private static final String VERSION = "Refused.Version";
+  private static final String KEY = "Refused.Key";
 
   /// Bounds the search for the row of an instance that registers again.
   private static final int RECENT_ROWS = 1000;
@@ -39,6 +40,7 @@ final class RefusalActivity {
     if (!now.containsKey(VERSION) || !now.containsKey("Prefix")) {
       return;
     }
+    boolean hasKey = txn.version() >= StateVersion.REFUSED_KEYS && now.containsKey(KEY);
     var subject =
         new Subject(
             Subject.Kind.REFUSAL,
@@ -46,7 +48,7 @@ final class RefusalActivity {
             check.serviceName(),
             check.serviceId(),
             check.id(),
-            bounded(now, "Prefix"));
+            bounded(now, hasKey ? KEY : "Prefix"));
     Transition refusal = Transition.of(subject, "", bounded(now, VERSION).toUtf8()).asFailure(true);
     if (old == null ? !isRecent(txn, refusal) : isNew(PublishedNotes.fields(old.notes()), now)) {
       ActivityApply.record(txn, refusal);

@@ -396,6 +396,18 @@ class ActivityApplyTest {
         .isEqualTo(driver.store.snapshot().rows(Activity.TABLE).toList());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {StateVersion.REFUSED_KEYS - 1, StateVersion.REFUSED_KEYS})
+  void aRefusalNamesItsKeyFromItsStateVersionOn(int version) {
+    driver = new TestStore(version);
+
+    publish("'Refused':{'Version':'v1','Key':'app/limit'}");
+
+    Activity row = driver.store.snapshot().rows(Activity.TABLE).toList().getLast();
+    assertThat(row.transition().subject().key().toUtf8().equals("app/limit"))
+        .isEqualTo(version == StateVersion.REFUSED_KEYS);
+  }
+
   @Test
   void recordsNoRefusalBeforeItsStateVersion() {
     driver = new TestStore(StateVersion.REFUSAL_ACTIVITY - 1);

@@ -26,6 +26,7 @@ final class RefusalFindings {
       Fact refused = published.object("Refused");
       if (!refused.text("Version").isEmpty()) {
         boolean isWithdrawn = published.number("Index") > refused.number("Index");
+        String key = refused.text("Key");
         String node = check.text("Node");
         String evidence =
             check.text("ServiceID")
@@ -35,7 +36,7 @@ final class RefusalFindings {
                 + " refused version "
                 + refused.text("Version")
                 + " of \""
-                + published.text("Prefix")
+                + (key.isEmpty() ? published.text("Prefix") : key)
                 + (isWithdrawn ? "\", which was withdrawn" : "\"");
         report.add(
             Report.Severity.WARNING,
