@@ -48,10 +48,7 @@ final class ShellExamples {
     for (Path program : programs) {
       Files.createSymbolicLink(shell.resolve(program.getFileName()), program);
     }
-    Matcher source = SOURCE_FILE.matcher(guide);
-    while (source.find()) {
-      Files.writeString(shell.resolve(source.group(2)), source.group(1));
-    }
+    saveSourceFiles(guide, shell);
     String page = withWaits(withFreePorts(guide + continuation));
     var script = new StringBuilder();
     List<String> expected = new ArrayList<>();
@@ -77,6 +74,14 @@ final class ShellExamples {
       assertThat(expected).isNotEmpty();
       assertThat(run(withPortsOf(agent, script.toString()), agent, shell))
           .zipSatisfy(expected, (line, pattern) -> assertThat(line).matches(pattern));
+    }
+  }
+
+  /// Saves the code blocks that name a file.
+  static void saveSourceFiles(String guide, Path folder) throws IOException {
+    Matcher source = SOURCE_FILE.matcher(guide);
+    while (source.find()) {
+      Files.writeString(folder.resolve(source.group(2)), source.group(1));
     }
   }
 
