@@ -20,6 +20,9 @@ find_command_cache() {
 uses_tls() {
   case "${CONSUL_HTTP_SSL-}|${CONSUL_HTTP_ADDR-} $*" in
     [1tT]* | *'|https://'* | *-http-addr[=\ ]https://*) return 0 ;;
+    *' -context'[=\ ]* | *' --context'[=\ ]*) return 0 ;; # most contexts have TLS
+    *'| '*-http-addr[=\ ]*) ;;
+    *'| '*) [ ! -f "${XDG_CONFIG_HOME:-${HOME-}/.config}/consul-kv/contexts.json" ] || return 0 ;;
   esac
   return 1
 }

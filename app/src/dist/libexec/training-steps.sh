@@ -53,6 +53,7 @@ cluster_steps() {
   echo "?acl token create $manager -policy-name=app -secret=$app_token"
   echo 'tls cert create -cli -ca=secrets/ca.pem -key=data0/secure/ca-key.pem'
   echo "?kv import $manager @many.json"
+  echo "context add $(https 0) $manager train"
 }
 
 # command_steps CACHE: the steps for one of the caches of command-cache.sh. Each class in it delays every command that uses it.
@@ -77,6 +78,7 @@ command_steps() {
       usual_commands "$tls"
       other_commands "$tls"
       echo "?watch $tls -type=key -key=train/first"
+      echo '?kv get -context=train train/first'
       echo "-kv get $tls -http-addr=https://localhost:$(port_of 0 5) train/first"
       echo "=kv get $tls train/first"
       ;;

@@ -132,6 +132,8 @@ class LauncherTest {
     "CONSUL_HTTP_ADDR=127.0.0.1:8500 CONSUL_HTTP_SSL=false, members, command",
     "CONSUL_HTTP_ADDR=https://127.0.0.1:8501, members, command-tls",
     "CONSUL_HTTP_SSL=true, members, command-tls",
+    "'', kv get -context=production a, command-tls",
+    "mkdir -p .config/consul-kv; : >.config/consul-kv/contexts.json, members, command-tls",
     "'', lock a true, command-run",
     "CONSUL_HTTP_SSL=true, lock a true, command-large",
     "'', kv get -http-addr=https://127.0.0.1:8501 a, command-tls",
@@ -146,6 +148,7 @@ class LauncherTest {
     String script =
         """
         . "$ROOT/app/src/dist/libexec/command-cache.sh"
+        cd "$(mktemp -d)"; HOME=$PWD; unset XDG_CONFIG_HOME; trap 'rm -r "$HOME"' EXIT
         %s
         find_command_cache %s; echo "$_cache_name"
         """

@@ -14,8 +14,8 @@ class JsonFormatTest {
           + " .*|snapshot (save|restore)|kv"
           + " (bind|edit|heartbeat|import|purge|put|renew|sync|unbind)|operator limit set|operator"
           + " raft (recover|remove-peer|transfer-leader)|operator upgrade finalize|alert"
-          + " (setup|test)|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login"
-          + "|logout|reload|restart|validate";
+          + " (setup|test)|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login|logout|reload|restart|validate|context"
+          + " (add|remove|use)";
 
   static Stream<String> readers() {
     return AllCommands.TABLE.names().stream()

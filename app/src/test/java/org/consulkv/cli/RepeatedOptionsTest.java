@@ -67,7 +67,8 @@ class RepeatedOptionsTest {
           } catch (FlagError e) {
             assertThat(e.text()).startsWith("-" + flag.name() + " takes one value");
             assertThat(flag.isRepeatable()).isFalse();
-            assertThat(flag.section()).isNotEqualTo(FlagSet.COMMON);
+            assertThat(flag.section().equals(FlagSet.COMMON) && mayBeOfConsul(command, flag))
+                .isFalse();
             refused++;
           }
         }
@@ -78,8 +79,9 @@ class RepeatedOptionsTest {
 
   private static boolean mayBeOfConsul(String command, Flag flag) {
     String ourCommands =
-        "(activity|alert|demo|doctor|health|migrate|restart|secure|services run|catalog service"
-            + "|operator (limit|top|upgrade|raft recover)|kv (?!get|put|delete|import)\\S+)( .*)?";
+        "(activity|alert|context|demo|doctor|health|migrate|restart|secure|services run|catalog"
+            + " service|operator (limit|top|upgrade|raft recover)|kv"
+            + " (?!get|put|delete|import)\\S+)( .*)?";
     return flag.section().equals(FlagSet.COMMON)
         ? flag.name().matches("(ca|client|http|tls|token).*|datacenter|namespace|partition")
         : !command.matches(ourCommands) && !flag.name().matches("ttl|message|bake|at|limit|url");

@@ -119,6 +119,7 @@ record HelpPages(CommandTable commands) {
 
       case "connect" -> "Manages service certificates; proxies are not available";
 
+      case "context" -> "Names clusters, each with its address and credentials";
       case "kv" -> "Reads and writes keys, their TTLs, health checks and history";
 
       case "operator" -> "Manages Raft, autopilot, upgrades and rate limits";

@@ -187,6 +187,8 @@ public final class ConsulClient implements AutoCloseable {
     private List<URI> addresses;
     private String token = "";
     private @Nullable Path tokenFile;
+    private boolean tokenNeedsTls;
+    private boolean tokenFileNeedsTls;
     private String basicAuth = "";
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable Path stateDirectory;
@@ -198,7 +200,15 @@ public final class ConsulClient implements AutoCloseable {
       this.environment = environment;
     }
 
-    /// Replaces the addresses; see [ConsulClient#builder(List)].
+    /// Declares that the token and token file so far were named beside HTTPS addresses.
+    void keepTokenEncrypted() {
+      tokenNeedsTls = !token.isEmpty();
+      tokenFileNeedsTls = tokenFile != null;
+    }
+
+    /// Replaces the addresses; see [ConsulClient#builder(List)]. A token that the environment names
+    /// beside an HTTPS address is never sent to an `http` address: [#build] throws, unless you set
+    /// another [#token] or [#tokenFile].
     public Builder addresses(List<URI> addresses) {
       this.addresses = List.copyOf(addresses);
       return this;
@@ -210,6 +220,8 @@ public final class ConsulClient implements AutoCloseable {
     public Builder token(String token) {
       this.token = TokenSource.requireValid("the token", token);
       this.tokenFile = null;
+      tokenNeedsTls = false;
+      tokenFileNeedsTls = false;
       return this;
     }
 
@@ -218,6 +230,7 @@ public final class ConsulClient implements AutoCloseable {
     /// file is missing or empty later, the last token applies.
     public Builder tokenFile(Path file) {
       this.tokenFile = file;
+      tokenFileNeedsTls = false;
       return this;
     }
 
@@ -329,6 +342,13 @@ public final class ConsulClient implements AutoCloseable {
             "settings for TLS, such as CONSUL_CACERT, cannot apply to your own httpClient: remove"
                 + " them or the httpClient");
       }
+      boolean isPlain =
+          routes.values().stream().map(Route::target).anyMatch(it -> !it.tls() && !it.unix());
+      if (isPlain && (tokenFile == null ? tokenNeedsTls : tokenFileNeedsTls)) {
+        throw new IllegalArgumentException(
+            "the token of the environment is for the HTTPS address in CONSUL_HTTP_ADDR, and is not"
+                + " sent in plain text: use https:// addresses, or set a token for these agents");
+      }
       Background background = new Background(onError, timeout);
       StateDirectory state =
           stateDirectory == null
@@ -340,7 +360,7 @@ public final class ConsulClient implements AutoCloseable {
       var settings =
           new AgentSettings(
               routes,
-              new TokenSource(token, tokenFile, background::report),
+              new TokenSource(isPlain && tokenNeedsTls ? "" : token, tokenFile, background::report),
               basicAuth,
               parameters,
               timeout,

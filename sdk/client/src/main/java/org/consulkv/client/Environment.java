@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.net.Ascii;
 import org.consulkv.net.HostPort;
 import org.consulkv.net.HttpProxy;
 import org.consulkv.net.ProxySettings;
@@ -43,6 +44,9 @@ record Environment(Map<String, String> variables) {
         .ifPresent(parts -> builder.basicAuth(parts[0], parts.length == 2 ? parts[1] : ""));
     get("CONSUL_HTTP_TOKEN").ifPresent(builder::token);
     path("CONSUL_HTTP_TOKEN_FILE").ifPresent(builder::tokenFile);
+    if (addresses.stream().allMatch(it -> Ascii.same("https", String.valueOf(it.getScheme())))) {
+      builder.keepTokenEncrypted();
+    }
     get("CONSUL_NAMESPACE").ifPresent(builder::namespace);
     get("CONSUL_PARTITION").ifPresent(builder::partition);
     path("CONSUL_CACERT").or(() -> path("CONSUL_CAPATH")).ifPresent(builder::caCertificates);

@@ -160,6 +160,27 @@ class EnvironmentTest {
     assertThatThrownBy(own::build).hasMessageContaining("your own httpClient");
   }
 
+  @Test
+  void sendsNoTokenOfAnHttpsAddressInPlainText(@TempDir Path tokens) throws IOException {
+    List<URI> plain = List.of(URI.create("http://" + address));
+    Path file = Files.writeString(tokens.resolve("token"), "secret");
+    for (String secure :
+        List.of("CONSUL_HTTP_ADDR=https://a", "CONSUL_HTTP_ADDR=HTTPS://a", "CONSUL_HTTP_SSL=1")) {
+      for (String token : List.of("CONSUL_HTTP_TOKEN=secret", "CONSUL_HTTP_TOKEN_FILE=" + file)) {
+        ConsulClient.Builder builder = builder(secure, token).addresses(plain);
+        assertThatThrownBy(builder::build).hasMessageContaining("plain text");
+        try (var client = builder.token("own").build()) {
+          assertThat(echo(client)).contains("own").doesNotContain("secret");
+        }
+      }
+      Path empty = Files.writeString(tokens.resolve("empty"), "");
+      var fallback = builder(secure, "CONSUL_HTTP_TOKEN=secret").addresses(plain).tokenFile(empty);
+      try (var client = fallback.build()) {
+        assertThat(echo(client)).doesNotContain("secret");
+      }
+    }
+  }
+
   private ConsulClient.Builder builder(String... assignments) {
     Map<String, String> variables = new HashMap<>(Map.of("CONSUL_HTTP_ADDR", address));
     for (String assignment : assignments) {

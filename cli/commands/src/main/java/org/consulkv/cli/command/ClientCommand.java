@@ -12,9 +12,15 @@ import org.consulkv.protocol.http.ClientError;
 
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
+  /// Matches the usage of the commands that delete or restore.
+  private static final String DESTRUCTIVE =
+      "consul ([a-z-]+ )*(delete|deregister|force-leave|import|logout|purge|remove-peer|restore"
+          + "|rollback|switch|sync|unbind)( .*)?";
+
   private final ClientFlags clientFlags;
   private final List<Client> otherClients = new ArrayList<>();
   private String failure;
+  private boolean isAnnounced;
 
   /// @param scope selects the common flags that the command accepts
   /// @param failure the start of the message if a request fails, such as "Error leaving"
@@ -49,6 +55,10 @@ public abstract class ClientCommand extends Command {
       return terminal.fail("Error connecting to Consul agent: " + e.text());
     }
     Advice.install(client, clientFlags.options(), terminal, failed -> onRejection(failed, client));
+    clientFlags.warnAboutIgnoredToken(terminal);
+    if (clientFlags.context() != null && describe().usage().matches(DESTRUCTIVE)) {
+      announceContext(terminal);
+    }
     int status;
     client.startReuse();
     try {
@@ -121,19 +131,24 @@ public abstract class ClientCommand extends Command {
     return client;
   }
 
-  /// Names the command's context on a terminal, if it has one. A command calls this before it
-  /// deletes or restores.
+  /// Names the command's context on a terminal, if it has one, and only once. A command that
+  /// deletes or restores calls this, unless [its name][#DESTRUCTIVE] says so.
   protected final void announceContext(Terminal terminal) {
     Context context = clientFlags.context();
-    if (context != null && terminal.isScreen()) {
+    if (context != null && terminal.isScreen() && !isAnnounced) {
+      isAnnounced = true;
       terminal.error("Using " + context);
     }
   }
 
   /// Returns the environment for a program that the command runs.
   protected final Map<String, String> childEnvironment(Terminal terminal) {
-    Context context = clientFlags.context();
-    return context == null ? terminal.environment() : context.forChild(terminal.environment());
+    return clientFlags.childEnvironment(terminal);
+  }
+
+  /// @throws ClientError if the command's token must not be sent to this second address
+  protected final void requireTokenMayGoTo(String address, Terminal terminal) {
+    clientFlags.requireTokenMayGoTo(address, terminal);
   }
 
   /// Marks the flags as unused that applied to no request so far. These include a flag whose query

@@ -1,6 +1,7 @@
 package org.consulkv.cli.command;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +37,10 @@ public final class ClientFlags {
   private final Flag partition;
   private final Flag stale;
   private String tokenSource = "";
+
+  /// Whether there is a token, and it is from the environment or the context.
+  private boolean isTokenInherited;
+
   private @Nullable Context context;
 
   /// Declares the flags for a scope.
@@ -135,12 +140,11 @@ public final class ClientFlags {
   }
 
   private @Nullable Context findContext(Terminal terminal) {
-    boolean hasAddress = address.isSet() && !address.text().isEmpty();
     if (!contextName.isSet()) {
-      return hasAddress ? null : ContextStore.current(terminal);
+      return address.isSet() ? null : ContextStore.current(terminal);
     } else if (contextName.text().equals(Context.NONE)) {
       return null;
-    } else if (hasAddress) {
+    } else if (address.isSet()) {
       throw new ClientError("-context and -http-addr both name an agent. Remove one");
     }
     return ContextStore.read(terminal).get(contextName.text());
@@ -148,7 +152,10 @@ public final class ClientFlags {
 
   private ClientConfig config(Map<String, String> environment) {
     Token secret = token(environment);
-    requireEncryption(environment, secret);
+    requireEncryption(
+        environment,
+        AgentAddress.parse(
+            address.textOrVariable(environment), isOn(environment, Context.SSL, false)));
     return new ClientConfig(
         address.textOrVariable(environment),
         secret,
@@ -168,17 +175,13 @@ public final class ClientFlags {
   }
 
   /// Refuses to send a token in plain text that the environment names beside an HTTPS address.
-  private void requireEncryption(Map<String, String> environment, Token secret) {
-    if (!tokenSource.startsWith(token.variable())
-        || !Ascii.lower(environment.getOrDefault(Context.ADDRESS, "").strip())
-            .startsWith("https://")
-        || secret.secret().isEmpty()) {
-      return;
-    }
-    AgentAddress target =
-        AgentAddress.parse(
-            address.textOrVariable(environment), isOn(environment, Context.SSL, false));
-    if (!target.tls() && !target.unix()) {
+  private void requireEncryption(Map<String, String> environment, AgentAddress target) {
+    String intended = environment.getOrDefault(Context.ADDRESS, "").strip();
+    if (isTokenInherited
+        && !target.tls()
+        && !target.unix()
+        && (Ascii.lower(intended).startsWith("https://")
+            || (isOn(environment, Context.SSL, false) && !intended.startsWith("unix://")))) {
       throw new ClientError(
           "the token of "
               + tokenSource
@@ -186,6 +189,43 @@ public final class ClientFlags {
               + target.peer()
               + " in plain text. Name a token for that agent with -token, or write https://");
     }
+  }
+
+  /// Refuses to send the token that [#config] has found to a second agent, unless that is safe or a
+  /// flag has named the token.
+  void requireTokenMayGoTo(String otherAddress, Terminal terminal) {
+    if (context != null && isTokenInherited) {
+      throw new ClientError(
+          "the token of the "
+              + context
+              + " goes only to that address. Name a token for both clusters with -token-file");
+    }
+    requireEncryption(terminal.environment(), AgentAddress.parse(otherAddress, false));
+  }
+
+  /// Warns if the user may expect the permissions of another token than the context's.
+  void warnAboutIgnoredToken(Terminal terminal) {
+    if (context == null || contextName.isSet() || tokenSource.startsWith("-")) {
+      return;
+    }
+    for (String variable : List.of(Context.TOKEN, Context.TOKEN_FILE)) {
+      if (!terminal.environment(variable).isEmpty()) {
+        terminal.error(
+            "Warning: the " + context + " ignores " + variable + ". Use -token or -context=none");
+      }
+    }
+  }
+
+  /// Returns the environment for a program that the command runs.
+  Map<String, String> childEnvironment(Terminal terminal) {
+    if (context != null) {
+      return context.forChild(terminal.environment());
+    } else if (!contextName.isSet()) {
+      return terminal.environment();
+    }
+    Map<String, String> environment = new HashMap<>(terminal.environment());
+    environment.put(Context.VARIABLE, Context.NONE);
+    return environment;
   }
 
   /// Marks the flags as unused that applied to none of a command's requests.
@@ -225,6 +265,7 @@ public final class ClientFlags {
               environment.getOrDefault(token.variable(), ""));
       file = file.isEmpty() || tokenSource.startsWith(tokenFile.variable()) ? inherited : file;
     }
+    isTokenInherited = !secret.isEmpty() && !tokenSource.startsWith("-");
     return Token.inFile(file, secret);
   }
 

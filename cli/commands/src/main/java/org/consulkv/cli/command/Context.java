@@ -3,6 +3,8 @@ package org.consulkv.cli.command;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.protocol.http.ClientError;
 
 /// A named address with its CA, certificate and token. It replaces all of Consul's environment
 /// variables, so that no part of one cluster's settings is used for another.
@@ -46,6 +48,16 @@ public record Context(String name, Map<String, String> variables) {
 
   public Context {
     variables = Map.copyOf(variables);
+  }
+
+  /// @throws ClientError unless a new context may have this name
+  public static void requireValidName(String name) {
+    if (name.equals(NONE) || !name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+      throw new ClientError(
+          Quoting.go(name)
+              + " cannot name a context. Use up to 64 letters, digits, dots, dashes and"
+              + " underscores, start with a letter or digit, and avoid \"none\"");
+    }
   }
 
   /// Returns a setting; empty if it is not set.

@@ -3,11 +3,13 @@ package org.consulkv.cli.command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consulkv.base.file.DurableFiles;
@@ -33,7 +35,7 @@ public final class ContextStore {
   private ContextStore() {}
 
   /// Returns the path of the file; empty if the environment has no home directory.
-  public static String path(Terminal terminal) {
+  private static String path(Terminal terminal) {
     String config = terminal.environment("XDG_CONFIG_HOME");
     String home = terminal.environment("HOME");
     if (config.startsWith("/")) {
@@ -42,19 +44,25 @@ public final class ContextStore {
     return home.startsWith("/") ? home.concat("/.config/consul-kv/contexts.json") : "";
   }
 
+  /// Whether the user has ever saved a context.
+  public static boolean exists(Terminal terminal) {
+    String path = path(terminal);
+    return !path.isEmpty() && new File(path).exists();
+  }
+
   /// Reads the file. Without one, this costs a command one system call.
   public static ContextStore read(Terminal terminal) {
     var store = new ContextStore();
-    String path = path(terminal);
-    if (!path.isEmpty() && new File(path).exists()) {
-      store.load(path);
+    if (exists(terminal)) {
+      store.load(path(terminal));
     }
     return store;
   }
 
   private void load(String path) {
     try {
-      JsonObject file = JsonObject.expect(JsonReader.readStrict(InputFiles.read(path)));
+      byte[] text = InputFiles.text(path).getBytes(StandardCharsets.UTF_8);
+      JsonObject file = JsonObject.expect(JsonReader.readStrict(text));
       JsonObject all = file.object("Contexts");
       for (String name : all.names()) {
         Map<String, String> variables = new HashMap<>();
@@ -86,7 +94,7 @@ public final class ContextStore {
     }
     Path file = Path.of(path);
     try {
-      DurableFiles.createDirectories(file.resolveSibling(".").normalize());
+      DurableFiles.createDirectories(Objects.requireNonNull(file.getParent()));
       try (FileChannel lock =
               FileChannel.open(
                   Path.of(path + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -157,7 +165,7 @@ public final class ContextStore {
   }
 
   /// Returns the context of a command without `-context` and `-http-addr`; null for none.
-  public static @Nullable Context current(Terminal terminal) {
+  static @Nullable Context current(Terminal terminal) {
     String name = terminal.environment(Context.VARIABLE);
     String address = terminal.environment(Context.ADDRESS);
     if (name.equals(Context.NONE) || (name.isEmpty() && !address.isEmpty())) {

@@ -12,6 +12,7 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ContextStore;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
@@ -110,7 +111,9 @@ public final class Demo extends Command {
     String consul = "  " + program();
     String kill = consul + " demo kill" + topology.option();
     var tries = new Columns();
-    if (topology.offset() != 0 || !terminal.environment("CONSUL_HTTP_ADDR").isEmpty()) {
+    if (topology.offset() != 0
+        || !terminal.environment("CONSUL_HTTP_ADDR").isEmpty()
+        || ContextStore.exists(terminal)) {
       tries.row("  export CONSUL_HTTP_ADDR=" + address, "# first, point the commands at the demo");
     }
     tries

@@ -62,7 +62,7 @@ final class ConsulOptions {
 
   /// @param command such as `consul kv put`
   static boolean contains(String command, Flag flag) {
-    return flag.section().equals(FlagSet.COMMON)
+    return (flag.section().equals(FlagSet.COMMON) && !flag.name().equals("context"))
         || TABLE
             .lines()
             .map(line -> line.split(": ", 2))

@@ -135,6 +135,7 @@ public final class Lock extends ClientCommand {
         new LockRun.Plan(
             prefix,
             shell.isOn() ? throughShell(words, terminal) : words,
+            childEnvironment(terminal),
             holders.number(),
             name.isSet()
                 ? name.text()

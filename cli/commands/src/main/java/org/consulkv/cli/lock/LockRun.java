@@ -47,6 +47,7 @@ final class LockRun {
   record Plan(
       String prefix,
       List<String> command,
+      Map<String, String> environment,
       long limit,
       String sessionName,
       Duration tryFor,
@@ -202,7 +203,7 @@ final class LockRun {
   private int runChild(InterruptHandler interruptHandler, SignalRelay signals)
       throws InterruptedException {
     logVerbose("Starting handler");
-    Map<String, String> environment = new HashMap<>(terminal.environment());
+    Map<String, String> environment = new HashMap<>(plan.environment());
     environment.put("CONSUL_LOCK_HELD", "true");
     environment.put("CONSUL_LOCK_FENCE", Long.toString(fence));
     try (ChildProcess child =

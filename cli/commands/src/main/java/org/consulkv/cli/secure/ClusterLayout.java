@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.command.Context;
 import org.consulkv.net.AddressFormat;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ShellWords;
@@ -130,7 +131,7 @@ record ClusterLayout(List<InetAddress> servers, String balancer, List<String> so
     }
     if (!balancer.isEmpty()) {
       files.put("haproxy.cfg", haproxy());
-      files.put("cli.env", title + environment(directory.toAbsolutePath().normalize()));
+      files.put("cli.env", title + environment(directory));
     }
     return files;
   }
@@ -253,8 +254,21 @@ record ClusterLayout(List<InetAddress> servers, String balancer, List<String> so
         backends);
   }
 
+  /// Returns the context for the balancer and the management token.
+  ///
+  /// @param directory has the secrets
+  Context context(String name, Path directory) {
+    Path absolute = directory.toAbsolutePath().normalize();
+    return new Context(
+        name,
+        Map.of(
+            Context.ADDRESS, "https://" + AddressFormat.hostPort(balancer, HTTPS_PORT),
+            Context.CA_FILE, absolute.resolve("ca.pem").toString(),
+            Context.TOKEN_FILE, absolute.resolve("management.token").toString()));
+  }
+
   private String environment(Path directory) {
-    String address = "https://" + AddressFormat.hostPort(balancer, HTTPS_PORT);
+    Context context = context("", directory);
     return String.format(
         Locale.ROOT,
         """
@@ -262,9 +276,9 @@ record ClusterLayout(List<InetAddress> servers, String balancer, List<String> so
         export CONSUL_CACERT=%s
         export CONSUL_HTTP_TOKEN_FILE=%s
         """,
-        ShellWords.quote(address),
-        ShellWords.quote(directory.resolve("ca.pem").toString()),
-        ShellWords.quote(directory.resolve("management.token").toString()));
+        ShellWords.quote(context.get(Context.ADDRESS)),
+        ShellWords.quote(context.get(Context.CA_FILE)),
+        ShellWords.quote(context.get(Context.TOKEN_FILE)));
   }
 
   private String quotedServers() {

@@ -11,10 +11,14 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.Context;
+import org.consulkv.cli.command.ContextStore;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.net.Ascii;
+import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.http.ClientError;
 
 /// `consul secure init`.
 public final class SecureInit extends Command {
@@ -29,6 +33,8 @@ public final class SecureInit extends Command {
           "load-balancer-source", "CIDR", "Where the balancer connects from, if not from HOST");
   private final Flag datacenter =
       flags.string("datacenter", "NAME", "Name of the new datacenter; dc1 if omitted");
+  private final Flag context =
+      flags.string("context", "NAME", "Saves a context for -load-balancer; does not select it");
 
   public SecureInit(AgentRuntime agent) {
     this.agent = agent;
@@ -62,6 +68,9 @@ public final class SecureInit extends Command {
     Path directory = Path.of(arguments.getFirst());
     ClusterLayout layout = ClusterLayout.parse(server.all(), balancer.text(), sources.all());
     Map<String, String> files = layout.files(directory, Ascii.lower(datacenter.text()));
+    if (context.isSet()) {
+      requireNewContext(terminal);
+    }
     try {
       for (String name : files.keySet()) {
         if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
@@ -75,10 +84,48 @@ public final class SecureInit extends Command {
         DurableFiles.writeSecret(directory.resolve(file.getKey()), file.getValue());
         terminal.print("==> Saved " + directory.resolve(file.getKey()));
       }
+      if (context.isSet()) {
+        save(layout.context(context.text(), directory), terminal);
+      }
       warnAboutSize(layout.servers().size(), terminal);
       return ExitCode.OK;
     } catch (IOException e) {
       return terminal.fail("Error creating the secrets: " + FileErrors.describe(e));
+    }
+  }
+
+  private void requireNewContext(Terminal terminal) {
+    if (balancer.text().isEmpty()) {
+      throw new CommandError(
+          "-context needs -load-balancer: without one, only the servers themselves reach the API");
+    }
+    try {
+      Context.requireValidName(context.text());
+      requireAbsent(context.text(), ContextStore.read(terminal));
+    } catch (ClientError e) {
+      throw new CommandError("Error! Nothing was created: " + e.text());
+    }
+  }
+
+  private static void requireAbsent(String name, ContextStore store) {
+    if (store.has(name)) {
+      throw new ClientError(
+          "the context " + name + " exists. Choose another name, or run \"consul context remove\"");
+    }
+  }
+
+  /// A failure is only a warning: the secrets exist by now, and a second run would refuse them.
+  private static void save(Context created, Terminal terminal) {
+    try {
+      ContextStore.update(
+          terminal,
+          store -> {
+            requireAbsent(created.name(), store);
+            store.put(created);
+          });
+      terminal.print("==> Saved " + created);
+    } catch (ClientError e) {
+      terminal.error("Warning: no context was saved, so use cli.env: " + e.text());
     }
   }
 

@@ -132,7 +132,8 @@ public final class ServicesRun extends OneAgentCommand {
     var timing =
         new Restart.Timing(
             awaitsPort ? port : null, notNegative(grace), drain.duration(), killAfter.duration());
-    Configuration.Options options = configurationFlags.options(terminal.environment()).orElse(null);
+    Configuration.Options options =
+        configurationFlags.options(childEnvironment(terminal)).orElse(null);
     if (awaitsPort && port.isOpen()) {
       // Its program would fail, and take the registration of the running one with it.
       return terminal.fail(
@@ -160,7 +161,8 @@ public final class ServicesRun extends OneAgentCommand {
         boolean _ = service.leave();
         status = signals.statusOfRequest();
       } else {
-        try (var started = new Program(program, terminal.environment(), signals, timing.port())) {
+        try (var started =
+            new Program(program, childEnvironment(terminal), signals, timing.port())) {
           supervise(started, configuration, service, timing, interrupt);
           status =
               signals.checkForStop()

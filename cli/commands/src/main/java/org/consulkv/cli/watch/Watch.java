@@ -286,7 +286,7 @@ public final class Watch extends ClientCommand {
     if (!words.isEmpty()) {
       return ScriptHandler.attached(
           shell.isOn() ? ScriptHandler.shellCommand(words, terminal.environment()) : words,
-          terminal.environment(),
+          childEnvironment(terminal),
           terminal::error);
     }
     if (changes.isOn() || isActivity()) {

@@ -81,6 +81,11 @@ final class MigrateSwitch extends ClientCommand {
     if (back.isOn() && (stopCommand.isSet() || overwrite.isOn() || keepKey.isOn())) {
       return terminal.fail("-back excludes -stop-command, -overwrite and -keep-key");
     }
+    if (back.isOn() && !from.text().isEmpty()) { // Consul then needs the token of the new servers
+      for (String address : from.text().split(",", -1)) {
+        requireTokenMayGoTo(address.strip(), terminal);
+      }
+    }
     Token token = source.token(terminal);
     var ours = new NewServers(client.withTimeout(limit), token);
     JsonObject status =
@@ -176,7 +181,8 @@ final class MigrateSwitch extends ClientCommand {
       return;
     }
     ProcessBuilder builder =
-        ChildProcesses.builder(List.of("/bin/sh", "-c", stopCommand.text()), terminal.environment())
+        ChildProcesses.builder(
+                List.of("/bin/sh", "-c", stopCommand.text()), childEnvironment(terminal))
             .inheritIO();
     builder.environment().put("CONSUL_SERVER_NAME", server.name());
     builder.environment().put("CONSUL_SERVER_ADDR", server.address());
