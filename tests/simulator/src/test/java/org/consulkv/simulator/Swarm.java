@@ -19,6 +19,7 @@ import org.consulkv.simulator.fault.Restore;
 import org.consulkv.simulator.fault.SlowApply;
 import org.consulkv.simulator.machine.SimulationRandom;
 import org.consulkv.simulator.workload.Counters;
+import org.consulkv.simulator.workload.FairLocks;
 import org.consulkv.simulator.workload.Locks;
 import org.consulkv.simulator.workload.Registers;
 import org.consulkv.simulator.workload.Workload;
@@ -53,6 +54,7 @@ record Swarm(
         new Registers(),
         new Counters(),
         new Locks(),
+        new FairLocks(),
         new Discovery(),
         new NodeChurn(),
         new MuteAgent(),

@@ -3,7 +3,6 @@ package org.consulkv.protocol.lock;
 import java.time.Duration;
 import org.consulkv.protocol.api.KvPair;
 import org.consulkv.protocol.http.BlockingQuery;
-import org.consulkv.protocol.http.ClientError;
 import org.consulkv.protocol.http.Durations;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
@@ -64,10 +63,8 @@ public final class Mutex extends Contender {
     Request request = acquisition().param("queue", "").repeatable();
     Attempt attempt =
         send(wait.isPositive() ? request.blocking(BlockingQuery.inQueue(wait)) : request);
-    if (attempt.isHeld() && !isHeld() && !session().renew()) {
-      throw new ClientError("the session has ended during the wait for " + key);
-    }
-    return attempt;
+    // A grant that has outlasted the lease is asked for again, after the next renewal.
+    return attempt.isHeld() && !isHeld() ? Attempt.QUEUED : attempt;
   }
 
   private Request acquisition() {

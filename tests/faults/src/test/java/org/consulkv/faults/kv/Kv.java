@@ -187,6 +187,11 @@ public final class Kv {
     return decided(client.put("/v1/kv/" + key + "?acquire=" + session, value));
   }
 
+  /// Like [#acquire], but waits briefly in the queue of the lock.
+  public Outcome<Boolean> queue(String key, String session, String value) {
+    return decided(client.put("/v1/kv/" + key + "?queue&wait=100ms&acquire=" + session, value));
+  }
+
   /// Releases the lock.
   public Outcome<Boolean> release(String key, String session, String value) {
     return decided(client.put("/v1/kv/" + key + "?release=" + session, value));

@@ -21,9 +21,10 @@ import org.consulkv.testkit.linearizability.Operation.Free;
 import org.consulkv.testkit.linearizability.Operation.RefusedSwap;
 import org.consulkv.testkit.linearizability.Operation.Swap;
 
-/// Locks that all clients compete for. A client creates a session, tries to acquire a lock, writes
-/// under it, and releases it or destroys the session. The holder of a lock is a register that must
-/// be linearizable; a session with a TTL may free the lock after the TTL and never before.
+/// Locks that all clients compete for. A client creates a session, tries to acquire a lock with or
+/// without its queue, writes under it, and releases it or destroys the session. The holder of a
+/// lock is a register that must be linearizable; a session with a TTL may free the lock after the
+/// TTL and never before.
 final class Locks implements Workload {
   private static final int ROUNDS_PER_LOCK = 100;
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -108,11 +109,16 @@ final class Locks implements Workload {
 
     void run() {
       long start = System.nanoTime();
-      Outcome<Boolean> taken = caller.record(kv.acquire(key, session, "holder " + holder));
+      boolean queues = caller.random().nextBoolean();
+      String value = "holder " + holder;
+      Outcome<Boolean> taken =
+          caller.record(queues ? kv.queue(key, session, value) : kv.acquire(key, session, value));
       checkSessionIsKnown(taken);
       boolean took = taken.done().orElse(true);
       Action action = took ? new Swap(Operation.ABSENT, holder) : new RefusedSwap(Operation.ABSENT);
-      lock.add(caller, action, start, taken);
+      if (took || !queues) { // a wait also ends with an election, while the lock may be free
+        lock.add(caller, action, start, taken);
+      }
       if (taken.done().orElse(false)) {
         write();
         if (caller.random().nextBoolean()) {

@@ -9,12 +9,18 @@ import org.consulkv.protocol.http.ClientClock;
 import org.consulkv.simulator.machine.SimulatedProcess;
 
 /// The virtual time and the coroutines of a process.
-public record SimulatedClock(SimulatedProcess process) implements ClientClock {
+///
+/// @param rate of its monotonic clock, relative to the true time
+public record SimulatedClock(SimulatedProcess process, double rate) implements ClientClock {
   private static final long STEPS = 1L << 40;
+
+  public SimulatedClock(SimulatedProcess process) {
+    this(process, 1);
+  }
 
   @Override
   public long nanos() {
-    return process.nanos();
+    return process.nanos() + (long) ((rate - 1) * process.world().nowNanos());
   }
 
   @Override
@@ -38,11 +44,15 @@ public record SimulatedClock(SimulatedProcess process) implements ClientClock {
     AsyncErrors.whenDone(event, (_, _) -> ended.complete(true));
     try {
       return process
-          .completeOnTimeout(ended, false, limit.isNegative() ? Duration.ZERO : limit)
+          .completeOnTimeout(ended, false, limit.isNegative() ? Duration.ZERO : trueTime(limit))
           .get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("a wait cannot fail", e);
     }
+  }
+
+  private Duration trueTime(Duration time) {
+    return rate == 1 ? time : Duration.ofNanos((long) (time.toNanos() / rate));
   }
 
   @Override

@@ -28,11 +28,22 @@ import org.consulkv.simulator.workload.Caller;
 /// Carries the requests of a real client to simulated agents, each on a connection of its own.
 ///
 /// @param calls sends each request to an agent
+/// @param clockRate see [SimulatedClock#rate]
 public record SimulatedTransport(
-    Caller caller, Function<org.consulkv.simulator.http.Request, HttpCall> calls, Duration timeout)
+    Caller caller,
+    Function<org.consulkv.simulator.http.Request, HttpCall> calls,
+    Duration timeout,
+    double clockRate)
     implements Transport {
   /// Stands for no timeout.
   private static final Duration ENDLESS = Duration.ofDays(1);
+
+  public SimulatedTransport(
+      Caller caller,
+      Function<org.consulkv.simulator.http.Request, HttpCall> calls,
+      Duration timeout) {
+    this(caller, calls, timeout, 1);
+  }
 
   public SimulatedTransport(Caller caller, Supplier<Node> agents) {
     this(caller, agents, ENDLESS);
@@ -71,7 +82,7 @@ public record SimulatedTransport(
 
   @Override
   public ClientClock clock() {
-    return new SimulatedClock(caller.process());
+    return new SimulatedClock(caller.process(), clockRate);
   }
 
   @Override
@@ -81,7 +92,11 @@ public record SimulatedTransport(
 
   @Override
   public SimulatedTransport withTimeout(Duration limit) {
-    return new SimulatedTransport(caller, calls, limit);
+    return new SimulatedTransport(caller, calls, limit, clockRate);
+  }
+
+  public SimulatedTransport withClockRate(double rate) {
+    return new SimulatedTransport(caller, calls, timeout, rate);
   }
 
   /// Threading: confined to the simulation's thread.
