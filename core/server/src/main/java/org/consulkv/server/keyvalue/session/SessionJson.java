@@ -49,7 +49,8 @@ public final class SessionJson {
           .indexes();
 
   /// For Consul's agents and snapshots, which have only ordinary sessions.
-  public static final JsonMapping<Session> OF_CONSUL = SESSION.without("StopTime");
+  public static final JsonMapping<Session> OF_CONSUL =
+      SESSION.change("StopTime", FieldOption.INPUT_ONLY, readBy((_, _) -> null));
 
   /// The body of `PUT /v1/session/create`. Unlike other bodies, it may have unknown fields.
   public static final JsonMapping<NewSession> REQUEST =
