@@ -35,6 +35,11 @@ class ContextClusterTest {
       consul acl token create -policy-name=orders -token-sink-file=orders.token
       consul context add -http-addr=https://10.0.0.10:8501 -ca-file=cluster/ca.pem -token-file=orders.token orders
 
+      # The selection applies to no child of a command that does not use it.
+      consul lock -http-addr=https://10.0.0.10:8501 -ca-file=cluster/ca.pem -token-file=orders.token -agentless \\
+        orders/own 'test "$CONSUL_CONTEXT" = none && touch own.ok'
+      test -f own.ok
+
       mkdir elsewhere; cd elsewhere
       CONSUL_CONTEXT=orders consul kv put orders/a 1
       . ../cluster/cli.env

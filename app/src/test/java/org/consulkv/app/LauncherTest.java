@@ -292,6 +292,19 @@ class LauncherTest {
         .noneMatch(line -> line.matches("(JDK_JAVA_OPTIONS|SHLVL|CONSUL_).*"));
   }
 
+  @Test
+  void scriptChecksIgnoreTheSelectedContext() throws Exception {
+    String script =
+        """
+        export XDG_CONFIG_HOME=$PWD; mkdir consul-kv; touch consul-kv/contexts.json
+        echo 'check { name = "a" args = ["cp", "/proc/self/environ", "seen"] interval = "1s" }' >a.hcl
+        "$DIST/bin/consul" agent -dev -enable-script-checks -config-file=a.hcl >log 2>&1 &
+        variables() { found=$(tr '\\0' '\\n' <seen) && [ -n "$found" ]; }; await variables; echo "$found"
+        """;
+
+    assertThat(run("", script).lines()).contains("CONSUL_CONTEXT=none");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "-config-dir=., '', server",

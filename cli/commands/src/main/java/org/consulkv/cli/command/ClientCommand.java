@@ -14,8 +14,8 @@ import org.consulkv.protocol.http.ClientError;
 public abstract class ClientCommand extends Command {
   /// Matches the usage of the commands that delete or restore.
   private static final String DESTRUCTIVE =
-      "consul ([a-z-]+ )*(delete|deregister|force-leave|import|logout|purge|remove-peer|restore"
-          + "|rollback|switch|sync|unbind)( .*)?";
+      "consul ([a-z-]+ )*(delete|deregister|follow|force-leave|import|logout|purge|remove-peer"
+          + "|restore|rollback|switch|sync|unbind)( .*)?";
 
   private final ClientFlags clientFlags;
   private final List<Client> otherClients = new ArrayList<>();
@@ -56,8 +56,11 @@ public abstract class ClientCommand extends Command {
     }
     Advice.install(client, clientFlags.options(), terminal, failed -> onRejection(failed, client));
     clientFlags.warnAboutIgnoredToken(terminal);
-    if (clientFlags.context() != null && describe().usage().matches(DESTRUCTIVE)) {
-      announceContext(terminal);
+    if (clientFlags.context() != null) {
+      ContextStore.warnIfExposed(terminal);
+      if (describe().usage().matches(DESTRUCTIVE)) {
+        announceContext(terminal);
+      }
     }
     int status;
     client.startReuse();

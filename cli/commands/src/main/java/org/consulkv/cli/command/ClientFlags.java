@@ -216,11 +216,13 @@ public final class ClientFlags {
     }
   }
 
-  /// Returns the environment for a program that the command runs.
+  /// Returns the environment for a program that the command runs. If the command does not use the
+  /// selection, neither does the program, which may run for longer than the selection lasts.
   Map<String, String> childEnvironment(Terminal terminal) {
     if (context != null) {
       return context.forChild(terminal.environment());
-    } else if (!contextName.isSet()) {
+    } else if (!contextName.isSet()
+        && !(terminal.environment(Context.VARIABLE).isEmpty() && ContextStore.exists(terminal))) {
       return terminal.environment();
     }
     Map<String, String> environment = new HashMap<>(terminal.environment());

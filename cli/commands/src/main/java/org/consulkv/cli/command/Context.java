@@ -30,7 +30,7 @@ public record Context(String name, Map<String, String> variables) {
   static final String NAMESPACE = "CONSUL_NAMESPACE";
   static final String PARTITION = "CONSUL_PARTITION";
 
-  private static final List<String> VARIABLES =
+  static final List<String> VARIABLES =
       List.of(
           ADDRESS,
           TOKEN,

@@ -4,8 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,17 +61,39 @@ public final class ContextStore {
     return store;
   }
 
+  /// Warns if other users can read the tokens or change the addresses, as in a copy of the file.
+  /// That is no error, because some file systems have no permissions.
+  public static void warnIfExposed(Terminal terminal) {
+    if (!exists(terminal)) {
+      return;
+    }
+    String path = path(terminal);
+    try {
+      String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(path)));
+      if (!mode.endsWith("------")) {
+        terminal.error("Warning: other users have access to " + path + ". Run chmod 600 on it");
+      }
+    } catch (IOException e) {
+      terminal.error("Warning: cannot check the contexts: " + InputFiles.openError(path, e));
+    }
+  }
+
   private void load(String path) {
     try {
       byte[] text = InputFiles.text(path).getBytes(StandardCharsets.UTF_8);
       JsonObject file = JsonObject.expect(JsonReader.readStrict(text));
+      if (!file.names().contains("Contexts")) {
+        throw malformed(path);
+      }
       JsonObject all = file.object("Contexts");
       for (String name : all.names()) {
         Map<String, String> variables = new HashMap<>();
         for (String variable : all.object(name).names()) {
           variables.put(variable, all.object(name).text(variable));
         }
-        if (variables.getOrDefault(Context.ADDRESS, "").isEmpty()) {
+        // Children would inherit a token under a misspelled name.
+        if (variables.getOrDefault(Context.ADDRESS, "").isEmpty()
+            || !Context.VARIABLES.containsAll(variables.keySet())) {
           throw malformed(path);
         }
         put(new Context(name, variables));

@@ -70,6 +70,8 @@ public final class ContextAdd extends ContextCommand {
       throw new ClientError("a context needs an address. Add -http-addr");
     } else if (token.isSet() && tokenFile.isSet()) {
       throw new ClientError("-token and -token-file both name a token. Remove one");
+    } else if (token.text().chars().anyMatch(Character::isISOControl)) {
+      throw new ClientError("-token has a line break or another control character. Remove it");
     } else if (clientCert.isSet() != clientKey.isSet()) {
       throw new ClientError("give both -client-cert and -client-key");
     }

@@ -37,6 +37,7 @@ public final class ContextList extends Command {
     } catch (ClientError e) {
       return terminal.fail("Error listing the contexts: " + e.text());
     }
+    ContextStore.warnIfExposed(terminal);
     List<JsonObject> rows = new ArrayList<>();
     Columns table = new Columns().row("Name", "Address", "Selected");
     for (Context context : store.all()) {

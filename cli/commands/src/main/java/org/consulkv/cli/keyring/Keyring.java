@@ -102,6 +102,7 @@ public final class Keyring extends ClientCommand {
       terminal.print("==> Changing primary gossip encryption key...");
       send(client.put("/v1/operator/keyring"), use.text());
     } else {
+      announceContext(terminal);
       terminal.print("==> Removing gossip encryption key...");
       send(client.delete("/v1/operator/keyring"), remove.text());
     }

@@ -58,6 +58,15 @@ class ContextTest {
         .isEqualTo("rw-------");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"kv put a 1", "context list"})
+  void warnsAboutAFileThatIsNotPrivate(String line) throws IOException {
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+
+    assertThat(run(line)).isZero();
+    assertThat(shell.err()).contains(file().toString(), "chmod 600");
+  }
+
   @Test
   void theFlagOverridesAllVariables() {
     shell.with("CONSUL_HTTP_ADDR", other.address()).with("CONSUL_HTTP_TOKEN", "inherited");
@@ -120,6 +129,7 @@ class ContextTest {
       strings = {
         "kv delete a",
         "kv purge a",
+        "keyring -remove=a",
         "kv rollback a",
         "snapshot restore absent",
         "acl token delete -id=a",
@@ -148,6 +158,7 @@ class ContextTest {
     "context add new, Add -http-addr",
     "context add -http-addr=ftp://a new, scheme",
     "context add -http-addr=a:1 -token= new, -token is empty",
+    "context add -http-addr=a:1 -token=a\tb new, control character",
     "context add -http-addr=a:1 -token-file=absent new, could not read",
     "context add -http-addr=a:1 -tls-server-name=a new, https://",
     "context add -http-addr=https://a:1 -client-cert=a new, -client-key",
@@ -164,7 +175,15 @@ class ContextTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "{secret", "[]", "{\"Contexts\":{\"a\":{}}}", "{\"Contexts\":{\"a\":1}}"})
+      strings = {
+        "",
+        "{secret",
+        "[]",
+        "{\"contexts\":{}}",
+        "{\"Contexts\":{\"a\":{\"CONSUL_HTTP_ADDR\":\"a:1\",\"TOKEN\":\"secret\"}}}",
+        "{\"Contexts\":{\"a\":{}}}",
+        "{\"Contexts\":{\"a\":1}}"
+      })
   void aDamagedFileStopsOnlyTheCommandsThatNeedIt(String text) throws IOException {
     Files.writeString(file(), text);
     assertThat(run("kv put a 1")).isOne();
