@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Uses contexts on the cluster of the production guide, with TLS and a token for one folder.
+@ProcessTier
 class ContextClusterTest {
   private static final String SCRIPT =
       """

@@ -3,6 +3,7 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,6 +109,6 @@ class QueuedLockTest {
   }
 
   private static RawClient connect(TestAgent agent) throws IOException {
-    return RawClient.to(new InetSocketAddress("127.0.0.1", agent.port));
+    return RawClient.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), agent.port));
   }
 }

@@ -12,8 +12,9 @@ class JsonFormatTest {
   private static final String ACTIONS =
       ".* (create|delete|set-config|set-agent-token|write|translate-rules)|(completion|demo|migrate|secure|services)"
           + " .*|snapshot (save|restore)|kv"
-          + " (bind|edit|heartbeat|import|purge|put|renew|sync|unbind)|operator limit set|operator"
-          + " raft (recover|remove-peer|transfer-leader)|operator upgrade finalize|alert"
+          + " (bind|cp|mv|edit|heartbeat|import|purge|put|renew|sync|unbind)|operator limit"
+          + " set|operator raft (recover|remove-peer|transfer-leader)|operator upgrade"
+          + " finalize|alert"
           + " (setup|test)|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login|logout|reload|restart|validate|context"
           + " (add|remove|use)";
 

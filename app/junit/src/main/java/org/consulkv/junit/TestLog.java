@@ -7,6 +7,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import org.consulkv.client.ConsulException;
 
 /// Keeps the last lines that the agents and the clients of a test have logged.
@@ -19,7 +20,8 @@ final class TestLog {
   /// So that one stack trace does not displace all other entries.
   private static final int MAX_LINES_OF_ENTRY = 30;
 
-  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS ");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("HH:mm:ss.SSS ", Locale.ROOT);
 
   private final Deque<String> lines = new ArrayDeque<>();
   private long dropped;

@@ -43,13 +43,17 @@ class QuietOutputTest {
 
     @Test
     void fails(ConsulClient consul) {
+      registerAndFail(consul);
+    }
+
+    private static void registerAndFail(ConsulClient consul) {
       register(consul, "culprit");
       throw new AssertionError();
     }
 
     @TestFactory
     Stream<DynamicTest> factory(ConsulClient consul) {
-      return Stream.of(DynamicTest.dynamicTest("generated", () -> fails(consul)));
+      return Stream.of(DynamicTest.dynamicTest("generated", () -> registerAndFail(consul)));
     }
   }
 

@@ -41,6 +41,7 @@ import org.consulkv.cli.health.Health;
 import org.consulkv.cli.keyring.Keygen;
 import org.consulkv.cli.keyring.Keyring;
 import org.consulkv.cli.kv.KvBind;
+import org.consulkv.cli.kv.KvCopy;
 import org.consulkv.cli.kv.KvDelete;
 import org.consulkv.cli.kv.KvDiff;
 import org.consulkv.cli.kv.KvEdit;
@@ -104,6 +105,8 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "secure init" -> new SecureInit(agent);
       case "kv bind" -> new KvBind();
       case "kv delete" -> new KvDelete();
+      case "kv cp" -> new KvCopy(false);
+      case "kv mv" -> new KvCopy(true);
       case "kv diff" -> new KvDiff();
       case "kv edit" -> new KvEdit();
       case "kv export" -> new KvExport(agent.stateReader());

@@ -65,6 +65,8 @@ final class CommandSuggestions {
           Map.entry("restore", "snapshot restore"),
           Map.entry("(services? )?(maintenance|drain|disable|enable)", "maint"),
           Map.entry("(kv )?(lock|unlock|acquire|elect)|sessions?( .*)?", "lock,kv locks"),
+          Map.entry("(kv )?(cp|copy|duplicate)", "kv cp"),
+          Map.entry("(kv )?(mv|move|rename)", "kv mv"),
           Map.entry("whoami", "acl token read"),
           Map.entry("config (validate|check|test)", "validate"));
 
@@ -73,11 +75,6 @@ final class CommandSuggestions {
   /// Says how to do what no command does; empty for other words.
   static Optional<String> recipe(List<String> arguments) {
     String line = String.join(" ", arguments);
-    if (line.matches("(?s)(kv )?(cp|copy|mv|move|rename)( .*)?")) {
-      return Optional.of(
-          "To copy a key: consul kv get -raw OLD | consul kv put NEW -. To move it, then run consul"
-              + " kv delete OLD.");
-    }
     return line.matches("(?s)(kv )?(ttl|expire|lease)( .*)?")
         ? Optional.of(
             "To set a TTL: consul kv put -ttl=60s KEY VALUE, or consul kv renew -ttl=60s KEY. To"

@@ -132,7 +132,7 @@ class CliTest {
           lock jobs/nightly           | Example: consul lock
           kv put k v --ttl 60         | -ttl=60s
           kv get -rev=2 k             | A POINT is
-          kv cp a b                   | consul kv get -raw
+          kv copy a b                 | consul kv cp
           maint -enable -reason a b   | Put quotes
           acl policy create p -meta   | Pass all values as options
           kv expire k 60s             | -ttl=60s

@@ -18,12 +18,29 @@ import org.consulkv.protocol.json.JsonObject;
 /// @param before the present values of the target
 /// @param kept the number of names that are only in the target and stay
 /// @param flags those that written keys get; the others keep theirs
+/// @param ttls likewise; `0s` removes a TTL
+/// @param moved the whole keys of the source that are deleted too
 public record SyncPlan(
     Map<String, byte[]> before,
     SortedMap<String, byte[]> writes,
     SortedSet<String> deletions,
     int kept,
-    Map<String, Long> flags) {
+    Map<String, Long> flags,
+    Map<String, String> ttls,
+    List<String> moved) {
+
+  public SyncPlan(
+      Map<String, byte[]> before,
+      SortedMap<String, byte[]> writes,
+      SortedSet<String> deletions,
+      int kept,
+      Map<String, Long> flags) {
+    this(before, writes, deletions, kept, flags, Map.of(), List.of());
+  }
+
+  public SyncPlan moving(List<String> keys) {
+    return new SyncPlan(before, writes, deletions, kept, flags, ttls, keys);
+  }
 
   /// @param ignored selects names of the target that need no counterpart in the source
   public static SyncPlan of(
@@ -43,7 +60,7 @@ public record SyncPlan(
   }
 
   public boolean isEmpty() {
-    return writes.isEmpty() && deletions.isEmpty();
+    return writes.isEmpty() && deletions.isEmpty() && moved.isEmpty();
   }
 
   /// The names that are written or deleted.
@@ -64,10 +81,11 @@ public record SyncPlan(
       JsonObject change = new JsonObject().put("Key", folder + name).put("Change", kind);
       changes.add(values ? change.put("Diff", diff(name)) : change);
     }
+    moved.forEach(key -> changes.add(new JsonObject().put("Key", key).put("Change", "deleted")));
     return new JsonObject()
         .put("Index", index)
         .put("Written", writes.size())
-        .put("Deleted", deletions.size())
+        .put("Deleted", deletions.size() + moved.size())
         .put("Kept", kept)
         .put("Changes", changes);
   }
@@ -99,6 +117,7 @@ public record SyncPlan(
             .forEach(line -> output.print("  " + Quoting.printable(line.replace("\t", "  "))));
       }
     }
+    moved.forEach(key -> output.print("delete " + Quoting.printable(key)));
   }
 
   /// Returns the numbers of changes, each followed by the given words.
@@ -108,6 +127,6 @@ public record SyncPlan(
         ", ",
         (writes.size() - changed) + " " + create,
         changed + " " + change,
-        deletions.size() + " " + delete);
+        (deletions.size() + moved.size()) + " " + delete);
   }
 }

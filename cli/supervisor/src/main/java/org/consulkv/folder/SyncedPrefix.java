@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.directory.ValueBudget;
 import org.consulkv.process.CommandError;
 import org.consulkv.protocol.api.KvCalls;
@@ -168,7 +169,10 @@ public record SyncedPrefix(
   private byte[] part(SyncPlan plan, List<String> names, int position) {
     String start = position == 0 ? "{\"Set\":[" : "";
     if (position == names.size()) {
-      String deleted = JsonWriter.compact(plan.deletions().stream().map(prefix::concat).toList());
+      String deleted =
+          JsonWriter.compact(
+              Stream.concat(plan.deletions().stream().map(prefix::concat), plan.moved().stream())
+                  .toList());
       return (start + "],\"Delete\":" + deleted + "}").getBytes(UTF_8);
     }
     String name = names.get(position);
@@ -177,6 +181,7 @@ public record SyncedPrefix(
             .put("Key", prefix + name)
             .put("Value", Base64.getEncoder().encodeToString(plan.writes().get(name)))
             .put("Flags", (long) plan.flags().getOrDefault(name, flags.getOrDefault(name, 0L)));
+    entry.putIfGiven("TTL", plan.ttls().getOrDefault(name, ""));
     return ((position == 0 ? start : ",") + JsonWriter.compact(entry)).getBytes(UTF_8);
   }
 }

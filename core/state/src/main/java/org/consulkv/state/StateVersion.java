@@ -107,6 +107,9 @@ public final class StateVersion {
   /// The row of a refused configuration has the key at fault, if that is known. Since 3.0.0.
   public static final int REFUSED_KEYS = 6;
 
+  /// A sync can set TTLs, and require that its source is unchanged. Since 3.0.0.
+  public static final int COPIES = 6;
+
   /// The latest version of the previous release, which is the oldest that can run in one cluster
   /// with this one. It is assumed for a server that has not announced its own. Earlier versions
   /// only load: their logs are replayed, and the leader raises them to this one.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -138,8 +139,13 @@ final class KvUpdate {
         Retries.jittered(agents.clock(), Retries.doubling(FIRST_PAUSE, conflicts, MAX_PAUSE));
     if (pause.compareTo(timeLeft()) > 0) {
       String problem =
-          "the update of %s timed out after %s, because others changed the key first; try again, or use a lock: attempts=%d"
-              .formatted(key, Durations.format(agents.timeout()), conflicts);
+          String.format(
+              Locale.ROOT,
+              "the update of %s timed out after %s, because others changed the key first; try"
+                  + " again, or use a lock: attempts=%d",
+              key,
+              Durations.format(agents.timeout()),
+              conflicts);
       throw new ConsulException(Kind.TIMEOUT, problem, null).withoutEffect();
     }
     try {

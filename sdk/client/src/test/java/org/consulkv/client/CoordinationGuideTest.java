@@ -284,7 +284,8 @@ class CoordinationGuideTest {
     return new Locks.LeaderListener() {
       @Override
       public void elected(FencedLock lock) {
-        if (owners.put(shard, name) instanceof String previous) {
+        String previous = owners.put(shard, name);
+        if (previous != null) {
           overlaps.add(name + " took shard " + shard + " from " + previous);
         }
       }

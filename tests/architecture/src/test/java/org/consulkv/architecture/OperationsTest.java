@@ -133,6 +133,7 @@ class OperationsTest {
               "reads the body of its request as a stream",
           "interop.snapshot.FollowSnapshot", "reads the body of its request as a stream",
           "server.keyvalue.kv.KvSync", "reads the body of its request as a stream",
+          "server.keyvalue.kv.QueuedAcquire", "ends its wait with the connection of its request",
           "server.discovery.catalog.CatalogLookup", "runs the lookup of a DNS query",
           "server.engine.operation.RequirePermission",
               "is never sent, and a permission is a function");

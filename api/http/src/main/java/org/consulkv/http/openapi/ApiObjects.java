@@ -188,7 +188,8 @@ final class ApiObjects {
               .with(UINT64, "OldFlags", "Flags")
               .with(BOOL, "Locked", "RestoresChecks", "ValuesOmitted");
       case KV_SYNC -> fields(ApiType.KV_SYNC_ENTRY.list(), "Set").with(STRING.list(), "Delete");
-      case KV_SYNC_ENTRY -> fields(STRING, "Key").with(BASE64, "Value").with(UINT64, "Flags");
+      case KV_SYNC_ENTRY ->
+          fields(STRING, "Key", "TTL").with(BASE64, "Value").with(UINT64, "Flags");
       case KV_SYNCED -> fields(INT, "Index", "Written", "Deleted");
       case STREAM_EVENT ->
           fields(STRING, "Type", "ID", "Kind", "Message", "Node", "ServiceID", "CompleteSince")

@@ -237,6 +237,12 @@ public enum Parameter {
       FLAG,
       "With acquire: takes the lock in the order of the requests, and keeps the value if the body"
           + " is empty."),
+  SOURCE_SYNC(
+      "source", STRING, "The prefix of the keys that are copied. The body may delete them."),
+  SOURCE_CAS(
+      "source-cas",
+      UINT64,
+      "Writes only if the source is unchanged since a list has reported this index."),
   STOPPED(
       "stopped",
       FLAG,

@@ -3,6 +3,7 @@ package org.consulkv.cli.command;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.collection.HashTables;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.protocol.http.ClientError;
 
@@ -47,7 +48,7 @@ public record Context(String name, Map<String, String> variables) {
           PARTITION);
 
   public Context {
-    variables = Map.copyOf(variables);
+    variables = HashTables.copyOf(variables);
   }
 
   /// @throws ClientError unless a new context may have this name

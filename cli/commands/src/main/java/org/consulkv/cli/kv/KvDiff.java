@@ -16,6 +16,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.folder.LineDiff;
+import org.consulkv.folder.SyncPlan;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.api.KvPair;
@@ -35,6 +36,11 @@ public final class KvDiff extends ClientCommand {
       flags.string("to", "POINT", "Point in history of the new values").byDefault("now");
   private final Flag recurse =
       flags.toggle("recurse", "Compares all keys that start with KEY, which may then be omitted");
+  private final Flag exclude =
+      flags.list("exclude", "GLOB", "With OTHER, ignores the keys with this name or relative path");
+  private final Flag fromContext =
+      flags.string(
+          "from-context", "NAME", "With OTHER, reads KEY from the cluster of this context");
   private final OutputFormat format = outputFormat();
 
   public KvDiff() {
@@ -44,26 +50,32 @@ public final class KvDiff extends ClientCommand {
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul kv diff [options] [KEY]",
-        "Shows the last change, or compares two points in the history",
+        "consul kv diff [options] [KEY] [OTHER]",
+        "Shows the last change, or compares two keys, folders or points in history",
         """
         Prints removed lines after "-" and added lines after "+". Binary values appear
-        in Base64. The exit status is 0 whether or not there are differences.
+        in Base64.
 
-        A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
-        The servers need kv_history, which -dev enables.
+        With OTHER, it compares the values, flags and TTLs of two keys, or of two folders
+        if KEY ends with a slash. The exit status is then 0 if they are equal, 1 if they
+        differ, and 2 after an error.
+
+        Without OTHER, it reads the history, and exits with 0 also if there are
+        differences. A POINT is an index, a time in RFC 3339 format, an age such as 5m,
+        or "now". The servers need kv_history, which -dev enables.
         """,
         "consul kv diff app/color",
         "consul kv diff -from=5m app/color",
-        "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/");
+        "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/",
+        "consul kv diff staging/web/ config/web/");
   }
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (!hasMisplacedOptions()) {
-      KeyArgument.explainSurplus(
-          "The command compares versions of one key or prefix. Choose them with -from and -to.",
-          terminal);
+    if (comparesTwo(arguments)) {
+      return compare(CopiedKeys.names(arguments), client, terminal);
+    } else if (exclude.isSet() || fromContext.isSet()) {
+      return terminal.fail("Error! -exclude and -from-context need two keys or folders");
     }
     String key = KeyArgument.required(arguments, recurse.isOn());
     if (!from.isSet() && to.isSet()) {
@@ -89,6 +101,41 @@ public final class KvDiff extends ClientCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  private boolean comparesTwo(List<String> arguments) {
+    return arguments.size() == 2 && !hasMisplacedOptions();
+  }
+
+  /// `diff` has 1 for differences and 2 for errors, which is the reverse of our other commands.
+  @Override
+  protected int exitStatus(List<String> arguments, int status) {
+    if (!comparesTwo(arguments) || status == ExitCode.OK) {
+      return status;
+    }
+    return status == ExitCode.NO_MATCH ? 1 : 2;
+  }
+
+  private int compare(List<String> names, Client client, Terminal terminal) {
+    if (from.isSet() || to.isSet() || recurse.isOn()) {
+      return terminal.fail(
+          "Error! -from, -to and -recurse read the history of one name. To compare two folders, end"
+              + " the first with a slash.");
+    }
+    Client origin = fromContext.isSet() ? clientOf(fromContext.text(), terminal) : client;
+    CopiedKeys first =
+        CopiedKeys.read(origin, names.getFirst(), exclude.all(), terminal).required();
+    SyncPlan plan =
+        CopiedKeys.read(client, names.getLast(), exclude.all(), terminal)
+            .required()
+            .planFor(first, true);
+    if (format.isJson()) {
+      OutputFormat.printJson(
+          plan.toJson(names.getLast(), Long.parseLong(first.keys().index()), true), terminal);
+    } else {
+      plan.print(names.getLast(), true, terminal);
+    }
+    return plan.isEmpty() ? ExitCode.OK : ExitCode.NO_MATCH;
   }
 
   private Response read(Client client, String key, String point) {

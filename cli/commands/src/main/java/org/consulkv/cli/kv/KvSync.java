@@ -296,7 +296,7 @@ public final class KvSync extends ClientCommand {
     }
   }
 
-  private static int unapplied(SyncPlan plan, SyncedPrefix keys, Terminal terminal) {
+  static int unapplied(SyncPlan plan, SyncedPrefix keys, Terminal terminal) {
     if (plan.isEmpty()) {
       terminal.print("No changes at index " + keys.index());
       return ExitCode.OK;

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.consulkv.base.binary.Bytes;
@@ -70,7 +71,9 @@ public final class SyncApply {
     if (parts != commit.parts()) {
       return missingParts();
     }
-    if (commit.compares() && mayHaveChanged(txn, commit.prefix(), commit.expectedIndex())) {
+    SyncCommand.Source source = commit.source();
+    if ((commit.compares() && mayHaveChanged(txn, commit.prefix(), commit.expectedIndex()))
+        || (source != null && mayHaveChanged(txn, source.prefix(), source.expectedIndex()))) {
       return new KvOutcome.Refused(KvOutcome.Reason.STALE_INDEX);
     }
     boolean keeps = txn.version() >= StateVersion.KEPT_LOCKS_AND_TTLS;
@@ -89,10 +92,14 @@ public final class SyncApply {
         KvApply.apply(txn, new KvCommand.Delete(edit.key()));
       } else {
         written += old != null && old.hasContent(edit.value(), edit.flags()) ? 0 : 1;
-        if (keeps) {
+        Duration ttl = edit.ttl();
+        if (keeps && ttl == null) {
           KvApply.storeKeepingTtl(txn, old, edit.key(), edit.value(), edit.flags());
         } else {
           KvApply.apply(txn, new KvCommand.Set(edit.key(), edit.value(), edit.flags()));
+        }
+        if (ttl != null && !ttl.isZero()) {
+          ExpiryApply.renew(txn, edit.key(), ttl);
         }
       }
     }
@@ -111,8 +118,9 @@ public final class SyncApply {
     }
     return edit.deletes()
         ? HeldLocks.endsByDeletion(view, old)
-        : !old.hasContent(edit.value(), edit.flags())
-            && HeldLocks.endsByWrite(view, old, Duration.ZERO);
+        : (edit.ttl() != null || !old.hasContent(edit.value(), edit.flags()))
+            && HeldLocks.endsByWrite(
+                view, old, Objects.requireNonNullElse(edit.ttl(), Duration.ZERO));
   }
 
   /// Whether a key with the prefix was written or deleted after a list reported this index. True

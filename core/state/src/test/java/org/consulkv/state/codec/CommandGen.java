@@ -26,6 +26,7 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvGen;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
@@ -76,6 +77,20 @@ public final class CommandGen {
                 null,
                 gen.onceIn(2)),
         () -> new ExtendedKvCommand.CreateSecret("secret" + gen.below(9)),
+        () ->
+            new SyncCommand.Commit(
+                1,
+                0,
+                List.of(
+                    new SyncCommand.Edit(
+                        kv.key(), false, gen.bytes(9), 0, Duration.ofMillis(gen.below(2)))),
+                kv.key(),
+                true,
+                gen.below(9),
+                "",
+                false,
+                new SyncCommand.Source(kv.key(), gen.below(9)),
+                true),
         () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
         () ->
             new HistoryCommand.Rollback(

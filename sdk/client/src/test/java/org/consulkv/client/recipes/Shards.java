@@ -21,8 +21,8 @@ public record Shards(ConsulClient consul, String folder, int count) {
           String lock = folder + "locks/" + shard;
           if (member.isResponsibleFor(lock)) {
             elections.computeIfAbsent(shard, it -> consul.locks().elect(lock, listeners.apply(it)));
-          } else if (elections.get(shard) instanceof Subscription election) {
-            election.close();
+          } else if (elections.containsKey(shard)) {
+            elections.get(shard).close();
             elections.remove(shard);
           }
         }

@@ -99,7 +99,8 @@ public final class LockSession {
     if (wanted.isDelaySet()) {
       body.put("LockDelay", format(wanted.lockDelay()));
     }
-    if (wanted.stopTime() instanceof Duration stopTime) {
+    Duration stopTime = wanted.stopTime();
+    if (stopTime != null) {
       body.put("StopTime", format(stopTime));
     }
     body.putIfGiven("Node", settings.node());

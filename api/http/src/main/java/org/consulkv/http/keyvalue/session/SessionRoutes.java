@@ -14,7 +14,7 @@ import org.consulkv.http.route.WriteSubjects;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.format.json.JsonTypes;
-import org.consulkv.server.keyvalue.session.HolderStopped;
+import org.consulkv.server.keyvalue.kv.HolderStopped;
 import org.consulkv.server.keyvalue.session.NodeChoice;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
@@ -101,7 +101,8 @@ public record SessionRoutes(ReadHandler reading) {
 
   private static void answerStopped(ApiRequest request, HolderStopped.Result result) {
     Response reply = Headers.fairLocks(request.reply(200), result.isApplied());
-    if (result.successor() instanceof SessionId successor) {
+    SessionId successor = result.successor();
+    if (successor != null) {
       reply.header(Headers.NEXT_SESSION, successor.text());
     }
     request.responder().json(reply, json -> json.writeBoolean(true));

@@ -67,6 +67,7 @@ public final class CommandStamper {
     Stamp.ClockReading reading =
         command instanceof ExtendedKvCommand
                 || command instanceof HistoryCommand.Rollback
+                || (command instanceof SyncCommand.Commit commit && commit.setsTtls())
                 || (command instanceof TxnCommand txn && txn.startsTtl())
             ? read(snapshot.index())
             : null;

@@ -22,7 +22,9 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.kv.SyncCommand.Edit;
+import org.jspecify.annotations.Nullable;
 
 /// Writes and deletes keys under a prefix at one index. Nothing is proposed before the whole body
 /// is received, valid and permitted.
@@ -33,6 +35,7 @@ import org.consulkv.state.kv.SyncCommand.Edit;
 /// @param maxValueBytes `limits.kv_max_value_size`
 /// @param breaksLocks whether it may take a lock from its holder
 /// @param requiresUndo as for [SafetySnapshots#before]
+/// @param source null unless it copies keys, which it may then also delete
 public record KvSync(
     Key prefix,
     OptionalLong expectedIndex,
@@ -40,7 +43,8 @@ public record KvSync(
     InputStream body,
     long maxValueBytes,
     boolean breaksLocks,
-    boolean requiresUndo)
+    boolean requiresUndo,
+    SyncCommand.@Nullable Source source)
     implements Action<WithSafetySnapshot<KvOutcome.Synced>> {
   /// Needed before the body is read. Each key in it then needs its own permission.
   public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
@@ -48,9 +52,22 @@ public record KvSync(
   /// Apply looks up every beginning of the prefix.
   private static final int MAX_PREFIX_BYTES = 4096;
 
+  /// A sync that copies no keys.
+  public KvSync(
+      Key prefix,
+      OptionalLong expectedIndex,
+      String message,
+      InputStream body,
+      long maxValueBytes,
+      boolean breaksLocks,
+      boolean requiresUndo) {
+    this(prefix, expectedIndex, message, body, maxValueBytes, breaksLocks, requiresUndo, null);
+  }
+
   @Override
   public void validate() {
-    if (prefix.encoded().length() > MAX_PREFIX_BYTES) {
+    if (prefix.encoded().length() > MAX_PREFIX_BYTES
+        || deletable().encoded().length() > MAX_PREFIX_BYTES) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The prefix is longer than " + MAX_PREFIX_BYTES + " bytes");
     }
@@ -60,7 +77,14 @@ public record KvSync(
   /// The comparison reveals as much as the index of the list.
   @Override
   public Permission permission(Context context) {
-    return expectedIndex.isPresent() ? ANY_KEY.and(KvPermissions.list(context, prefix)) : ANY_KEY;
+    Permission target =
+        expectedIndex.isPresent() ? ANY_KEY.and(KvPermissions.list(context, prefix)) : ANY_KEY;
+    return source == null ? target : target.and(KvPermissions.list(context, source.prefix()));
+  }
+
+  /// The further prefix below which it may delete keys.
+  private Key deletable() {
+    return source == null ? prefix : source.prefix();
   }
 
   @Override
@@ -77,7 +101,7 @@ public record KvSync(
     MemoryBudget.Transfer memory =
         MemoryBudget.INPUT.begin(context.caller().id(), Thread.currentThread()::interrupt);
     try {
-      List<Edit> edits = SyncBody.read(body, prefix, maxValueBytes, memory);
+      List<Edit> edits = SyncBody.read(body, prefix, deletable(), maxValueBytes, memory);
       requirePermission(context, edits);
       SafetySnapshot saved = savePrevious(context, edits);
       return new WithSafetySnapshot<>(

@@ -2,6 +2,7 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -25,8 +27,9 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads `{"Set":[{"Key":…,"Value":…,"Flags":…}],"Delete":[…]}` while it arrives, so that only the
-/// edits take memory. Unknown fields are refused: a misspelt one would apply half a change.
+/// Reads `{"Set":[{"Key":…,"Value":…,"Flags":…,"TTL":…}],"Delete":[…]}` while it arrives, so that
+/// only the edits take memory. Unknown fields are refused: a misspelt one would apply half a
+/// change.
 ///
 /// Threading: confined to one thread, which blocks.
 final class SyncBody {
@@ -36,9 +39,11 @@ final class SyncBody {
   private static final long MAX_BYTES = 128L << 20;
 
   private static final int MAX_KEY_CHARS = 64 * 1024;
+  private static final Duration MAX_TTL = Duration.ofDays(3650);
 
   private final JsonParser json;
   private final Key prefix;
+  private final Key deletable;
   private final long maxValueBytes;
   private final long maxBytes = Math.min(MAX_BYTES, HeapShare.INPUT.bytes());
   private final MemoryBudget.Transfer memory;
@@ -46,22 +51,33 @@ final class SyncBody {
   private final Set<Key> keys = new HashSet<>();
   private long bytes;
 
-  private SyncBody(JsonParser json, Key prefix, long maxValueBytes, MemoryBudget.Transfer memory) {
+  private SyncBody(
+      JsonParser json,
+      Key prefix,
+      Key deletable,
+      long maxValueBytes,
+      MemoryBudget.Transfer memory) {
     this.json = json;
     this.prefix = prefix;
+    this.deletable = deletable;
     this.maxValueBytes = maxValueBytes;
     this.memory = memory;
   }
 
   /// Reads and closes the body.
   ///
+  /// @param deletable a further prefix that deleted keys may have
   /// @param memory is charged with the edits
   /// @throws ApiException if the body is invalid, incomplete or too large
   static List<Edit> read(
-      InputStream body, Key prefix, long maxValueBytes, MemoryBudget.Transfer memory) {
+      InputStream body,
+      Key prefix,
+      Key deletable,
+      long maxValueBytes,
+      MemoryBudget.Transfer memory) {
     try (body;
         JsonParser json = factory(maxValueBytes).createParser(ObjectReadContext.empty(), body)) {
-      return new SyncBody(json, prefix, maxValueBytes, memory).readAll();
+      return new SyncBody(json, prefix, deletable, maxValueBytes, memory).readAll();
     } catch (StreamConstraintsException e) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
@@ -125,16 +141,31 @@ final class SyncBody {
     Key key = Key.EMPTY;
     Bytes value = Bytes.EMPTY;
     long flags = 0;
+    Duration ttl = null;
     for (String field = json.nextName(); field != null; field = json.nextName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
         case "Key" -> key = key();
         case "Value" -> value = isNull ? Bytes.EMPTY : value();
         case "Flags" -> flags = isNull ? 0 : flags();
+        case "TTL" -> ttl = isNull ? null : ttl();
         default -> throw malformed("unknown field \"" + field + "\"");
       }
     }
-    return Edit.set(key, value, flags);
+    return new Edit(key, false, value, flags, ttl);
+  }
+
+  private Duration ttl() {
+    String problem = "TTL must be a duration from 1ms to 87600h, or 0s for none";
+    require(json.hasToken(JsonToken.VALUE_STRING), problem);
+    Duration ttl;
+    try {
+      ttl = GoDuration.parse(json.getString());
+    } catch (IllegalArgumentException _) {
+      throw malformed(problem);
+    }
+    require(ttl.isZero() || (ttl.toMillis() >= 1 && ttl.compareTo(MAX_TTL) <= 0), problem);
+    return ttl;
   }
 
   private Key key() {
@@ -167,7 +198,8 @@ final class SyncBody {
   private void add(Edit edit) {
     Key key = edit.key();
     KvPermissions.requireName(key);
-    if (!key.encoded().startsWith(prefix.encoded())) {
+    if (!key.encoded().startsWith(prefix.encoded())
+        && !(edit.deletes() && key.encoded().startsWith(deletable.encoded()))) {
       throw refused(ErrorKind.BAD_REQUEST, key, "does not start with the prefix");
     }
     if (!keys.add(key)) {

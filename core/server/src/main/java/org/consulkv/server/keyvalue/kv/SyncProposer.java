@@ -95,7 +95,9 @@ public final class SyncProposer {
             sync.expectedIndex().isPresent(),
             sync.expectedIndex().orElse(0),
             sync.message(),
-            sync.breaksLocks());
+            sync.breaksLocks(),
+            sync.source(),
+            parts.stream().anyMatch(Edit::haveTtls));
     Outcome outcome = await(context, commit);
     if (outcome instanceof KvOutcome.Synced synced) {
       return synced;
@@ -105,7 +107,8 @@ public final class SyncProposer {
     throw new ApiException(
         ErrorKind.CONFLICT,
         "nothing was changed: keys under the prefix have changed since index "
-            + Long.toUnsignedString(commit.expectedIndex()));
+            + Long.toUnsignedString(commit.expectedIndex())
+            + (sync.source() == null ? "" : ", or the source has changed"));
   }
 
   private static Outcome await(Context context, SyncCommand command) {

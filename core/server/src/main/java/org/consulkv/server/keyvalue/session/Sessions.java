@@ -112,8 +112,8 @@ public final class Sessions {
         parsed.get(), proposer.propose(new SessionCommand.Destroy(parsed.get()), caller));
   }
 
-  /// Destroys a session as [HolderStopped] describes.
-  CompletableFuture<Outcome> stopped(
+  /// Destroys a session whose holder has stopped, and creates its successor if that is asked for.
+  public CompletableFuture<Outcome> stopped(
       SessionId id, boolean isReplaced, Caller caller, CommandProposer proposer) {
     Session successor =
         find(id).filter(_ -> isReplaced).map(old -> successor(old, caller)).orElse(null);

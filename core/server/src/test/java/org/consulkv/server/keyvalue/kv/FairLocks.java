@@ -16,7 +16,6 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Rule;
-import org.consulkv.server.keyvalue.session.HolderStopped;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.server.keyvalue.session.Sessions;

@@ -1,4 +1,4 @@
-package org.consulkv.server.keyvalue.session;
+package org.consulkv.server.keyvalue.kv;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -7,7 +7,8 @@ import org.consulkv.server.engine.operation.RetryableAction;
 import org.consulkv.server.engine.operation.WriteSubject;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.keyvalue.kv.LockQueues;
+import org.consulkv.server.keyvalue.session.SessionOperations;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.kv.Key;

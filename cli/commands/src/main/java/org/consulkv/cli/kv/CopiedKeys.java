@@ -1,0 +1,125 @@
+package org.consulkv.cli.kv;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.base.text.WatchKeyNames;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.directory.Exclusions;
+import org.consulkv.folder.FolderWatch;
+import org.consulkv.folder.KeyFiles;
+import org.consulkv.folder.SyncPlan;
+import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.process.CommandError;
+import org.consulkv.protocol.api.KvCalls;
+import org.consulkv.protocol.api.KvPair;
+
+/// One side of a copy or a comparison: a key, or a folder if its name ends with a slash. A single
+/// key has the empty name.
+///
+/// A folder omits what belongs to running programs, because a copy would outlast them: the keys of
+/// locks, rollouts and shared watches, and those that end with their session.
+///
+/// @param ttls of the keys that have one
+/// @param checked the names of the keys that have health checks
+record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> checked) {
+  private static final String NO_TTL = "0s";
+
+  /// Returns the source and the target. A target that ends with a slash gets the name of a key.
+  static List<String> names(List<String> arguments) {
+    List<String> names = arguments.stream().map(it -> KeyArgument.of(List.of(it))).toList();
+    if (names.size() != 2 || names.contains("")) {
+      throw new CommandError("Error! Expected two keys or folders, after the options");
+    }
+    String source = names.getFirst();
+    String target = names.getLast();
+    if (source.endsWith("/")) {
+      target = FolderWatch.folder(target);
+    } else if (target.endsWith("/")) {
+      target += source.substring(source.lastIndexOf('/') + 1);
+    }
+    if (!KvCalls.fitsInPath(source) || !KvCalls.fitsInPath(target)) {
+      throw new CommandError("Error! A name must not have a part that is empty, . or ..");
+    }
+    return List.of(source, target);
+  }
+
+  static CopiedKeys read(Client client, String path, List<String> excluded, Terminal terminal) {
+    boolean isFolder = path.endsWith("/");
+    var exclusions = new Exclusions(true, excluded);
+    var ephemeral = new EphemeralKeys(client, terminal);
+    Map<String, String> ttls = new HashMap<>();
+    Set<String> checked = new TreeSet<>();
+    Predicate<KvPair> selected =
+        pair -> {
+          String name = pair.key().substring(path.length());
+          boolean isOmitted =
+              isFolder
+                  ? exclusions.hasPatternFor(name)
+                      || KeyFiles.isControl(name)
+                      || WatchKeyNames.matches(pair.key())
+                      || ephemeral.includes(pair)
+                  : !name.isEmpty();
+          if (!isOmitted && !pair.ttl().isEmpty()) {
+            ttls.put(name, pair.ttl());
+          }
+          if (!isOmitted && pair.health() != null) {
+            checked.add(name);
+          }
+          return !isOmitted;
+        };
+    terminal.progress().step("Reading " + Quoting.printable(path));
+    SyncedPrefix keys =
+        SyncedPrefix.read(KvCalls.list(client, path).param("details", "").send(), path, selected);
+    if (isFolder && keys.filtered() && !ExcludedKeys.areHidden(client, path, excluded)) {
+      throw KeyEdits.hiddenKeys(path, "this command");
+    }
+    return new CopiedKeys(keys, ttls, checked);
+  }
+
+  /// @throws CommandError if there is no key
+  CopiedKeys required() {
+    String path = keys.prefix();
+    if (keys.values().isEmpty()) {
+      throw path.endsWith("/")
+          ? new CommandError("Error! The folder " + Quoting.go(path) + " has no keys")
+          : new CommandError(
+              "Error! No key exists at: " + Quoting.printable(path),
+              List.of("End the name with a slash if it is a folder."));
+    }
+    return this;
+  }
+
+  /// Returns the changes that give the target these keys, with their flags and TTLs.
+  SyncPlan planFor(CopiedKeys target, boolean prunes) {
+    SyncPlan ofValues = SyncPlan.of(keys.values(), target.keys.values(), _ -> false, prunes);
+    SortedMap<String, byte[]> writes = ofValues.writes();
+    Map<String, String> changedTtls = new HashMap<>();
+    keys.values()
+        .forEach((name, value) -> {
+          String ttl = ttls.getOrDefault(name, NO_TTL);
+          if (!ttl.equals(target.ttls.getOrDefault(name, NO_TTL))) {
+            changedTtls.put(name, ttl);
+          }
+          if (changedTtls.containsKey(name)
+              || !Objects.equals(keys.flags().get(name), target.keys.flags().get(name))) {
+            writes.put(name, value);
+          }
+        });
+    return new SyncPlan(
+        ofValues.before(),
+        writes,
+        ofValues.deletions(),
+        ofValues.kept(),
+        keys.flags(),
+        changedTtls,
+        List.of());
+  }
+}
