@@ -27,6 +27,7 @@ class KvCopyTest {
       export CONSUL_HTTP_ADDR=https://10.0.0.1:8501
       consul acl policy create -name=ci -rules='
         key_prefix "staging/" { policy = "write" } key_prefix "staging/secrets/" { policy = "deny" }
+        key_prefix "staging/db/" { policy = "deny" }
         key_prefix "live/" { policy = "write" } session_prefix "" { policy = "write" }'
       consul acl token create -policy-name=ci -token-sink-file=ci.token
       consul kv put staging/secrets/password 1
@@ -55,6 +56,13 @@ class KvCopyTest {
         -d '{"Set": [{"Key": "live/x"}], "Delete": ["staging/app/a"]}')" = 409
       session=$(api session/create -X PUT | cut -d '"' -f 4)
       consul kv put -acquire -session=$session live/app/held 1
+      owner=$(api session/create -X PUT -d '{"Behavior": "delete"}' | cut -d '"' -f 4)
+      consul kv put -acquire -session=$owner live/owned/a 1
+      fails 'belongs to a session' consul kv cp -overwrite staging/app/ live/owned/
+      consul kv put live/permanent two
+      fails 'only in its expiry' consul kv cp -overwrite staging/app/b live/permanent
+      consul kv put live/all/db/kept 1
+      fails 403 consul kv cp -prune -exclude=secrets staging/ live/all/
       fails 'live/app/held' consul kv mv live/app/ live/moved/
       consul kv mv -exclude=held live/app/ live/moved/
       consul kv diff staging/app/ live/moved/

@@ -103,7 +103,7 @@ class CliTest {
           acl create token            | "consul acl token create
           acl policies list           | "consul acl policy list
           snapshot create f           | "consul snapshot save
-          kv frobnicate               | The commands are bind, delete
+          kv frobnicate               | The commands are bind, cp, delete
           -http-addr=x kv get a       | options come after
           kv -recurse get             | options come after
           kv get --prefix app         | Did you mean -recurse?

@@ -92,6 +92,9 @@ public record SyncPlan(
 
   private List<String> diff(String name) {
     byte[] none = {};
+    if (Arrays.equals(before.get(name), writes.get(name))) {
+      return List.of("only the flags or the TTL differ");
+    }
     return LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none));
   }
 

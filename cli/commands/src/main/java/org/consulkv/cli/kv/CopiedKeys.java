@@ -1,11 +1,13 @@
 package org.consulkv.cli.kv;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.base.text.Quoting;
@@ -24,12 +26,14 @@ import org.consulkv.protocol.api.KvPair;
 /// One side of a copy or a comparison: a key, or a folder if its name ends with a slash. A single
 /// key has the empty name.
 ///
-/// A folder omits what belongs to running programs, because a copy would outlast them: the keys of
-/// locks, rollouts and shared watches, and those that end with their session.
+/// It omits what belongs to running programs, because a copy would outlast them: the keys of locks,
+/// rollouts and shared watches, and those that end with their session.
 ///
 /// @param ttls of the keys that have one
 /// @param checked the names of the keys that have health checks
-record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> checked) {
+/// @param omitted the names of the keys of running programs
+record CopiedKeys(
+    SyncedPrefix keys, Map<String, String> ttls, Set<String> checked, Set<String> omitted) {
   private static final String NO_TTL = "0s";
 
   /// Returns the source and the target. A target that ends with a slash gets the name of a key.
@@ -57,16 +61,20 @@ record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> check
     var ephemeral = new EphemeralKeys(client, terminal);
     Map<String, String> ttls = new HashMap<>();
     Set<String> checked = new TreeSet<>();
+    Set<String> omitted = new TreeSet<>();
     Predicate<KvPair> selected =
         pair -> {
           String name = pair.key().substring(path.length());
+          boolean isNamed = isFolder ? !exclusions.hasPatternFor(name) : name.isEmpty();
           boolean isOmitted =
-              isFolder
-                  ? exclusions.hasPatternFor(name)
-                      || KeyFiles.isControl(name)
-                      || WatchKeyNames.matches(pair.key())
-                      || ephemeral.includes(pair)
-                  : !name.isEmpty();
+              !isNamed
+                  || (isFolder && KeyFiles.isControl(name))
+                  || WatchKeyNames.matches(pair.key())
+                  || KeyFiles.isContender(pair)
+                  || ephemeral.includes(pair);
+          if (isNamed && isOmitted) {
+            omitted.add(name);
+          }
           if (!isOmitted && !pair.ttl().isEmpty()) {
             ttls.put(name, pair.ttl());
           }
@@ -81,13 +89,15 @@ record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> check
     if (isFolder && keys.filtered() && !ExcludedKeys.areHidden(client, path, excluded)) {
       throw KeyEdits.hiddenKeys(path, "this command");
     }
-    return new CopiedKeys(keys, ttls, checked);
+    return new CopiedKeys(keys, ttls, checked, omitted);
   }
 
   /// @throws CommandError if there is no key
   CopiedKeys required() {
     String path = keys.prefix();
-    if (keys.values().isEmpty()) {
+    if (keys.values().isEmpty() && !omitted.isEmpty()) {
+      throw inUse(omitted.iterator().next());
+    } else if (keys.values().isEmpty()) {
       throw path.endsWith("/")
           ? new CommandError("Error! The folder " + Quoting.go(path) + " has no keys")
           : new CommandError(
@@ -97,20 +107,32 @@ record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> check
     return this;
   }
 
+  CommandError inUse(String name) {
+    return new CommandError(
+        "Error! "
+            + Quoting.go(keys.prefix() + name)
+            + " belongs to a session, a lock or a rollout. Nothing was changed.");
+  }
+
+  /// Whether a key of both has the same value and flags.
+  boolean hasContentOf(CopiedKeys other, String name) {
+    return Arrays.equals(keys.values().get(name), other.keys.values().get(name))
+        && Objects.equals(keys.flags().get(name), other.keys.flags().get(name));
+  }
+
   /// Returns the changes that give the target these keys, with their flags and TTLs.
   SyncPlan planFor(CopiedKeys target, boolean prunes) {
     SyncPlan ofValues = SyncPlan.of(keys.values(), target.keys.values(), _ -> false, prunes);
-    SortedMap<String, byte[]> writes = ofValues.writes();
-    Map<String, String> changedTtls = new HashMap<>();
+    SortedMap<String, byte[]> writes = new TreeMap<>();
+    Map<String, String> newTtls = new HashMap<>();
     keys.values()
         .forEach((name, value) -> {
-          String ttl = ttls.getOrDefault(name, NO_TTL);
-          if (!ttl.equals(target.ttls.getOrDefault(name, NO_TTL))) {
-            changedTtls.put(name, ttl);
-          }
-          if (changedTtls.containsKey(name)
-              || !Objects.equals(keys.flags().get(name), target.keys.flags().get(name))) {
+          if (!hasContentOf(target, name)
+              || !Objects.equals(ttls.get(name), target.ttls.get(name))) {
             writes.put(name, value);
+            if (ttls.containsKey(name) || target.ttls.containsKey(name)) {
+              newTtls.put(name, ttls.getOrDefault(name, NO_TTL));
+            }
           }
         });
     return new SyncPlan(
@@ -119,7 +141,7 @@ record CopiedKeys(SyncedPrefix keys, Map<String, String> ttls, Set<String> check
         ofValues.deletions(),
         ofValues.kept(),
         keys.flags(),
-        changedTtls,
+        newTtls,
         List.of());
   }
 }

@@ -1,7 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -16,6 +16,7 @@ import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
+import org.consulkv.protocol.api.KvCalls;
 import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.http.Response;
 
@@ -58,9 +59,7 @@ public final class KvCopy extends ClientCommand {
         ? new CommandHelp(
             "consul kv mv [options] SOURCE TARGET",
             "Renames a key or a folder in one atomic change",
-            RULES
-                + "\nWith -guard, the source is deleted only after the copy has baked.\n"
-                + GuardFlags.HELP,
+            RULES + "\nA move cannot have a -guard. Copy and then delete, each with one.\n",
             "consul kv mv app/colour app/color",
             "consul kv mv -dry-run app/ legacy/app/")
         : new CommandHelp(
@@ -87,7 +86,17 @@ public final class KvCopy extends ClientCommand {
     CopiedKeys source = CopiedKeys.read(origin, from, exclude.all(), terminal).required();
     CopiedKeys target = CopiedKeys.read(client, to, exclude.all(), terminal);
     SyncPlan plan = source.planFor(target, prune.isOn());
-    requireNoLoss(source, plan, to);
+    requireNoLoss(source, target, plan);
+    if (source.keys().filtered()) {
+      requireMissing(origin, from, plan.deletions());
+    }
+    if (moves && !source.omitted().isEmpty()) {
+      terminal.error(
+          "Warning! Keys of sessions, locks or rollouts stay in "
+              + Quoting.go(from)
+              + ": "
+              + source.omitted().size());
+    }
     List<String> moved =
         moves
             ? source.keys().values().keySet().stream().map(from::concat).sorted().toList()
@@ -103,7 +112,7 @@ public final class KvCopy extends ClientCommand {
       return KvSync.unapplied(whole, keys, terminal);
     }
     terminal.progress().step("Writing");
-    long index = write(source.keys(), keys, plan, whole, client, terminal);
+    long index = write(source.keys(), keys, whole, client, terminal);
     terminal.print(
         "Success! "
             + (moves ? "Moved" : "Copied")
@@ -117,7 +126,11 @@ public final class KvCopy extends ClientCommand {
   private void validate(String from, String to) {
     guard.validate();
     boolean isFolder = from.endsWith("/");
-    if (format.isJson() && !dryRun.isOn()) {
+    if (moves && guard.isSet()) {
+      throw new CommandError(
+          "Error! -guard cannot undo a move.",
+          List.of("Run \"consul kv cp -guard\", and then \"consul kv delete -guard\"."));
+    } else if (format.isJson() && !dryRun.isOn()) {
       throw new CommandError("Error! -format=json needs -dry-run");
     } else if (!isFolder && (prune.isOn() || exclude.isSet())) {
       throw new CommandError("Error! -prune and -exclude need a folder: end SOURCE with a slash");
@@ -127,7 +140,8 @@ public final class KvCopy extends ClientCommand {
     }
   }
 
-  private void requireNoLoss(CopiedKeys source, SyncPlan plan, String to) {
+  private void requireNoLoss(CopiedKeys source, CopiedKeys target, SyncPlan plan) {
+    String to = target.keys().prefix();
     for (String name : source.checked()) {
       if (moves || plan.writes().containsKey(name)) {
         throw new CommandError(
@@ -138,8 +152,19 @@ public final class KvCopy extends ClientCommand {
                 "Skip it with -exclude, or use \"consul kv export\" and \"consul kv import\"."));
       }
     }
-    for (String name : plan.writes().keySet()) {
-      if (plan.before().containsKey(name) && !overwrite.isOn()) {
+    for (String name : source.keys().values().keySet()) {
+      boolean isWritten = plan.writes().containsKey(name);
+      if (target.omitted().contains(name)) {
+        throw target.inUse(name);
+      } else if (source.hasContentOf(target, name)
+          && (isWritten || (moves && source.ttls().containsKey(name)))) {
+        throw new CommandError(
+            "Error! "
+                + Quoting.go(to + name)
+                + " would change only in its expiry, which no rollback undoes. Nothing was"
+                + " changed.",
+            List.of("Delete that key first, or skip it with -exclude."));
+      } else if (isWritten && plan.before().containsKey(name) && !overwrite.isOn()) {
         throw new CommandError(
             "Error! " + Quoting.go(to + name) + " exists and differs. Nothing was changed.",
             List.of("To replace it, add -overwrite."));
@@ -151,14 +176,15 @@ public final class KvCopy extends ClientCommand {
     }
   }
 
-  /// @param copy the part of the whole plan that changes the target
+  /// A list does not say which keys it hides, so each key that seems to be missing is read.
+  private static void requireMissing(Client origin, String from, Set<String> names) {
+    for (String name : names) {
+      KvCalls.get(origin, from + name).sendExpecting(200, 404).close();
+    }
+  }
+
   private long write(
-      SyncedPrefix source,
-      SyncedPrefix target,
-      SyncPlan copy,
-      SyncPlan whole,
-      Client client,
-      Terminal terminal) {
+      SyncedPrefix source, SyncedPrefix target, SyncPlan plan, Client client, Terminal terminal) {
     Function<Request, Response> plain =
         SafetySnapshotNote.sender(allowNoUndo, failure(), target.prefix(), terminal);
     Function<Request, Response> sender =
@@ -167,24 +193,13 @@ public final class KvCopy extends ClientCommand {
             : request ->
                 plain.apply(
                     request.param("source", source.prefix()).param("source-cas", source.index()));
-    if (!guard.isSet()) {
-      return target
-          .apply(client, whole, target.index(), message.text(), false, sender)
-          .orElseThrow(() ->
-              new CommandError(
-                  "Error! The source or the target has changed meanwhile. Nothing was written; try"
-                      + " again."));
-    }
-    long index =
-        new KeyEdits(target, copy).guarded(guard, message.text(), sender, client, terminal);
-    if (!moves) {
-      return index;
-    }
-    SyncPlan deletion = SyncPlan.of(Map.of(), source.values(), _ -> false, true);
-    return source
-        .apply(client, deletion, source.index(), message.text(), false, plain)
-        .orElseThrow(() ->
-            new CommandError(
-                "Error! The keys were copied, but the source has changed since, and stays."));
+    return guard.isSet()
+        ? new KeyEdits(target, plan).guarded(guard, message.text(), sender, client, terminal)
+        : target
+            .apply(client, plan, target.index(), message.text(), false, sender)
+            .orElseThrow(() ->
+                new CommandError(
+                    "Error! The source or the target has changed meanwhile. Nothing was written;"
+                        + " try again."));
   }
 }

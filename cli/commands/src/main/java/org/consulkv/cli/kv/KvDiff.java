@@ -110,7 +110,7 @@ public final class KvDiff extends ClientCommand {
   /// `diff` has 1 for differences and 2 for errors, which is the reverse of our other commands.
   @Override
   protected int exitStatus(List<String> arguments, int status) {
-    if (!comparesTwo(arguments) || status == ExitCode.OK) {
+    if (arguments.size() < 2 || arguments.get(1).startsWith("-") || status == ExitCode.OK) {
       return status;
     }
     return status == ExitCode.NO_MATCH ? 1 : 2;

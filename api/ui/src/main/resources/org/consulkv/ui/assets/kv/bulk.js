@@ -19,6 +19,9 @@ import { LockedError, requireNoLockBelow, requireUnlocked } from "./locks.js";
 /** Below the default limits of a transaction: 128 operations and 512 kB. */
 const MAX_OPERATIONS = 64;
 const MAX_CHARS = 256 * 1024;
+/** The keys that steer a lock or a rollout, which a copy of their folder omits, as `consul kv cp` does. */
+const CONTROL_KEY = /(?:^|\/)(?:\.(?:lock|now)$|\.\.[^/])/;
+
 /** The lock and progress of a shared watch, which are neither exported nor imported. */
 const WATCH_KEY = /^_watches\/[^/]+\/(?:lock|position|test)$/;
 
@@ -223,6 +226,7 @@ async function transferSteps(entries, { from, to, move, adoption }) {
   const steps = [];
   for (const entry of entries) {
     if (move) await requireUnlocked(entry);
+    if (from.endsWith("/") && (CONTROL_KEY.test(entry.Key.slice(from.length)) || WATCH_KEY.test(entry.Key))) continue;
     const { Key, Value, Flags, TTL, ModifyIndex } = entry;
     const create = { Verb: "cas", Key: checked(to + Key.slice(from.length)), Value, Flags, TTL, Index: 0 };
     const step = move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
