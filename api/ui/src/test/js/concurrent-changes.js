@@ -66,6 +66,16 @@ export function concurrentChangeTests() {
     await press(page, "Cancel");
   });
 
+  contestedTest("makes no duplicate of a key that changes meanwhile", async (page) => {
+    await visit(page, `kv/${KEY}/edit`);
+    await press(page, "Duplicate");
+    await before(page, "cas", () => agent.put(`kv/${KEY}`, "new"));
+    await submit(page, "Duplicate", { "New path": "contested/copy" });
+    await see(page.getByRole("alert"), `${KEY} was changed meanwhile`);
+    assert.deepEqual(await agent.json("kv/contested/?keys"), [KEY]);
+    await press(page, "Cancel");
+  });
+
   contestedTest("does not save the TTL of a new key over somebody else's lock", async (page, lock) => {
     await visit(page, "kv/contested/new/edit");
     await field(page, "Value").fill("mine");

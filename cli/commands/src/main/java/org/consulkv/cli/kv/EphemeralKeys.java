@@ -31,8 +31,8 @@ final class EphemeralKeys {
     }
     if (!deletesKeys.containsKey(pair.session())) {
       terminal.hint(
-          "The export has locked keys whose sessions have ended, or need session:read. An import"
-              + " makes them permanent, even if their sessions have Behavior=delete.");
+          "Some keys are locked by sessions that have ended, or need session:read. Their copies"
+              + " are permanent, even if their sessions have Behavior=delete.");
     }
     return deletesKeys.getOrDefault(pair.session(), false);
   }

@@ -229,7 +229,7 @@ async function transferSteps(entries, { from, to, move, adoption }) {
     if (from.endsWith("/") && (CONTROL_KEY.test(entry.Key.slice(from.length)) || WATCH_KEY.test(entry.Key))) continue;
     const { Key, Value, Flags, TTL, ModifyIndex } = entry;
     const create = { Verb: "cas", Key: checked(to + Key.slice(from.length)), Value, Flags, TTL, Index: 0 };
-    const step = move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
+    const step = [create, { Verb: move ? "delete-cas" : "check-index", Key, Index: ModifyIndex }];
     steps.push(await withBinding(step, Key, bindingOf(entry), adoption));
   }
   return steps;
@@ -248,7 +248,7 @@ export async function checkTransfer(how, progress) {
 }
 
 /**
- * Copies or moves entries. Never replaces a key, and never deletes one that was changed after it was read.
+ * Copies or moves entries. Never replaces a key, and fails if a source was changed after it was read.
  * @param {Entry[]} entries
  * @param {Transfer} how
  * @param {Progress} progress
