@@ -82,7 +82,7 @@ class ReconcilerTest {
             .capability(Sessions.class)
             .create(NewSession.of("web1"), Caller.SYSTEM, leader.server.writes())
             .join();
-    leader.lock("lock", session.toString());
+    leader.lock("lock", session.id().toString());
     pool.is("web1", Status.FAILED);
     assertThat(health("web1")).isEqualTo("critical");
     assertThat(leader.get("lock").orElseThrow().session()).isEmpty();
@@ -342,7 +342,7 @@ class ReconcilerTest {
             .capability(Sessions.class)
             .create(NewSession.of("web1"), Caller.SYSTEM, leader.server.writes())
             .join();
-    leader.lock("lock", session.toString());
+    leader.lock("lock", session.id().toString());
     expire(5);
     leader.time.advance(Duration.ofMinutes(10));
     assertThat(health("web1")).isEqualTo("critical");
