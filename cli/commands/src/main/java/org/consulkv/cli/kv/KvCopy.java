@@ -26,7 +26,7 @@ public final class KvCopy extends ClientCommand {
       """
       A name that ends with a slash is a folder. The write is atomic, and fails if the
       source or the target changes meanwhile, or if a session would lose a lock. Keys
-      keep their flags and TTLs, which start again. Keys with health checks are refused.
+      keep their flags and TTLs, which start again. Keys with checks are refused.
       """;
 
   private final boolean moves;

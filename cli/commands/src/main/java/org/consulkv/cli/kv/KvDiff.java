@@ -56,9 +56,9 @@ public final class KvDiff extends ClientCommand {
         Prints removed lines after "-" and added lines after "+". Binary values appear
         in Base64.
 
-        With OTHER, it compares the values, flags and TTLs of two keys, or of two folders
-        if KEY ends with a slash. The exit status is then 0 if they are equal, 1 if they
-        differ, and 2 after an error.
+        With OTHER, it compares the values, flags and TTLs of two keys, or of two
+        folders if KEY ends with a slash. The exit status is then 0 if they are equal,
+        1 if they differ, and 2 after an error.
 
         Without OTHER, it reads the history, and exits with 0 also if there are
         differences. A POINT is an index, a time in RFC 3339 format, an age such as 5m,

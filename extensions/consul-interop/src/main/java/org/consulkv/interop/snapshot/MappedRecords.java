@@ -2,6 +2,7 @@ package org.consulkv.interop.snapshot;
 
 import static org.consulkv.server.format.json.FieldOption.AFTER_CONSUL_1_10;
 import static org.consulkv.server.format.json.FieldOption.FILTER_ONLY;
+import static org.consulkv.server.format.json.FieldOption.INPUT_ONLY;
 import static org.consulkv.server.format.json.FieldOption.NULLABLE;
 import static org.consulkv.server.format.json.JsonTypes.DOCUMENT;
 import static org.consulkv.server.format.json.JsonTypes.UNSIGNED;
@@ -48,7 +49,9 @@ final class MappedRecords {
     for (MappedField field : mapping.fields()) {
       Object part = field.get(value);
       boolean isEmpty = part == null || field.type().isEmpty(part);
-      if (!field.has(FILTER_ONLY) && !(isEmpty && field.has(AFTER_CONSUL_1_10))) {
+      if (!field.has(FILTER_ONLY)
+          && !field.has(INPUT_ONLY)
+          && !(isEmpty && field.has(AFTER_CONSUL_1_10))) {
         boolean isNil = !field.has(NULLABLE) && part instanceof List<?> && isEmpty;
         record.with(field.name(), part == null || isNil ? null : plain(field.type(), part));
       }

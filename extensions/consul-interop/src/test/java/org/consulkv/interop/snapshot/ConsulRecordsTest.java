@@ -92,7 +92,12 @@ class ConsulRecordsTest {
             "modifyIndex"),
         new Format<>(KvTable.TABLE, KvEntry.class, StoreRecords::write, StoreRecords::key),
         new Format<>(
-            SessionTable.TABLE, Session.class, StoreRecords::write, StoreRecords::session, "owner"),
+            SessionTable.TABLE,
+            Session.class,
+            StoreRecords::write,
+            StoreRecords::session,
+            "owner",
+            "stopTime"),
         new Format<>(
             QueryTable.TABLE,
             PreparedQuery.class,

@@ -30,7 +30,7 @@ class ShapesTest {
           entry("Service", CatalogJson.SERVICE),
           entry("Check", CatalogJson.CHECK),
           entry("CatalogRow", InstanceJson.FLAT),
-          entry("Session", SessionJson.SESSION),
+          entry("Session", SessionJson.OF_CONSUL),
           entry("Query", QueryJson.QUERY),
           entry("Token", AclJson.TOKEN),
           entry("Policy", AclJson.POLICY),
@@ -120,7 +120,7 @@ class ShapesTest {
         Shape known = struct.fields().get(field.name());
         if (known != null) {
           compare(field.type(), known);
-        } else if (!field.has(FieldOption.FILTER_ONLY)) {
+        } else if (!field.has(FieldOption.FILTER_ONLY) && !field.has(FieldOption.INPUT_ONLY)) {
           dropped.add(field.name());
         }
       }
