@@ -99,7 +99,8 @@ class AgentlessClientsTest {
         lock.close();
         assertThat(next.get().fence()).isGreaterThan(lock.fence());
         holder.destroy();
-        assertThat(List.of(holder.waitFor(), waiter.waitFor())).as(this::output).containsOnly(0);
+        assertThat(holder.waitFor()).as(this::output).isEqualTo(2); // its job was killed
+        assertThat(waiter.waitFor()).as(this::output).isZero();
         killed.destroyForcibly();
         awaitText(first, "/v1/health/service/web?passing", "\"ServiceID\"", 0);
         assertThat(body(first, CHECKS)).contains("Presence lost");
