@@ -156,6 +156,48 @@ export function folderTests() {
     assert.deepEqual(await keysIn("org/"), ["org/from/a", "org/from/b/.."]);
   });
 
+  folderTest("renames a large folder in one write, unless it changes meanwhile", async (page) => {
+    await addLargeFolder(agent, "org/from/", 150);
+    await set("org/from/.now");
+    await visit(page, "kv/org/from/");
+    await press(page, "Rename");
+    await page.route("**/v1/kv-sync/**", (route) => set("org/from/late").then(() => route.continue()), { times: 1 });
+    await submit(page, "Rename", { "New path": "org/to" });
+    await see(page, "was changed meanwhile. Nothing was written.");
+    assert.deepEqual(await agent.json("kv/org/?keys&separator=/"), ["org/from/"]);
+    await submit(page, "Rename");
+    await see(page, "Renamed 151 keys, and left 1 key of sessions, locks or rollouts in org/from/");
+    const moved = await agent.json("kv/org/to/?recurse");
+    assert.equal(new Set(moved.map(({ ModifyIndex }) => ModifyIndex)).size, 1);
+    assert.deepEqual(await keysIn("org/from/"), ["org/from/.now"]);
+  });
+
+  folderTest("duplicates no key that ends with its session", async (page) => {
+    const { ID } = await agent.put("session/create", { Behavior: "delete" });
+    await set("org/from/a");
+    await agent.put(`kv/org/from/worker?acquire=${ID}`, "");
+    await visit(page, "kv/org/from/");
+    await press(page, "Duplicate");
+    await submit(page, "Duplicate", { "New path": "org/to" });
+    await see(page, "Duplicated 1 key, and left 1 key");
+    await agent.put(`session/destroy/${ID}`);
+    assert.deepEqual(await keysIn("org/to/"), ["org/to/a"]);
+  });
+
+  folderTest("renames a large value only if it is unchanged", async (page) => {
+    await agent.put("kv/org/large", "x".repeat(400_000));
+    await visit(page, "kv/org/large/edit");
+    await press(page, "Rename");
+    const change = (route) => agent.put("kv/org/large", "y".repeat(400_000)).then(() => route.continue());
+    await page.route("**/v1/kv-sync/**", change, { times: 1 });
+    await submit(page, "Rename", { "New path": "org/large-2" });
+    await see(page, "was changed meanwhile");
+    assert.deepEqual(await keysIn("org/"), ["org/large"]);
+    await submit(page, "Rename");
+    await see(page, "Renamed 1 key");
+    assert.equal(await agent.value("org/large-2"), "y".repeat(400_000));
+  });
+
   folderTest("deletes a key and a folder whose names a URL cannot hold", async (page) => {
     await set("org/..", "org/./a", "org/kept");
     await visit(page, "kv/org/");

@@ -3,7 +3,7 @@ import { ApiError, fetchJson, rule, send, sendWrite, write } from "../core/api.j
 import { encodePath } from "../core/router.js";
 import { bindingOf, healthRequest } from "./bindings.js";
 import { isDuration } from "./expiry.js";
-import { checked, decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
+import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 import { LockedError, requireNoLockBelow, requireUnlocked } from "./locks.js";
 
 /** @import { UndoGuard } from "../components/safety-snapshot.js" */
@@ -13,17 +13,14 @@ import { LockedError, requireNoLockBelow, requireUnlocked } from "./locks.js";
 /** @typedef {{ Value?: string, Flags?: string, TTL?: string, Binding?: Binding }} Content */
 /** @typedef {Content & { Verb: string, Key: string, Index?: number }} Operation */
 /** @typedef {Content & { Key: string, where: string }} FileEntry */
-/** @typedef {{ from: string, to: string, move: boolean, adoption: CheckAdoption }} Transfer */
 /** @typedef {{ signal: AbortSignal, advance: (keys: number) => void }} Progress */
 
 /** Below the default limits of a transaction: 128 operations and 512 kB. */
 const MAX_OPERATIONS = 64;
 const MAX_CHARS = 256 * 1024;
-/** The keys that steer a lock or a rollout, which a copy of their folder omits, as `consul kv cp` does. */
-const CONTROL_KEY = /(?:^|\/)(?:\.(?:lock|now)$|\.\.[^/])/;
 
 /** The lock and progress of a shared watch, which are neither exported nor imported. */
-const WATCH_KEY = /^_watches\/[^/]+\/(?:lock|position|test)$/;
+export const WATCH_KEY = /^_watches\/[^/]+\/(?:lock|position|test)$/;
 
 /**
  * The entries below a prefix, in batches.
@@ -62,6 +59,10 @@ export async function currentEntry(key) {
 
 /** @param {number | undefined} index that a key was expected to have */
 const conflictOf = (index) => (index ? "was changed meanwhile" : "exists already");
+
+/** @param {Operation[]} operations */
+export const fitsInTransaction = (operations) =>
+  operations.length <= MAX_OPERATIONS && JSON.stringify(operations).length <= MAX_CHARS;
 
 /**
  * Applies all operations or none.
@@ -109,7 +110,7 @@ async function differsFrom(key, index) {
  * Reads those of the keys that exist and that the token may read, whatever their names.
  * @param {string[]} keys
  * @param {AbortSignal} [signal]
- * @returns {AsyncGenerator<Entry>}
+ * @returns {AsyncGenerator<Entry & { Session?: string }>}
  */
 export async function* existing(keys, signal) {
   for (let start = 0; start < keys.length; start += MAX_OPERATIONS) {
@@ -164,7 +165,7 @@ async function apply(steps, progress) {
  * @param {string[]} keys
  * @param {Progress} progress
  */
-async function requireAbsent(keys, progress) {
+export async function requireAbsent(keys, progress) {
   for (let start = 0; start < keys.length; start += MAX_OPERATIONS) {
     progress.signal.throwIfAborted();
     const batch = keys.slice(start, start + MAX_OPERATIONS);
@@ -210,51 +211,12 @@ export function setTtl({ Key, Value, Flags, ModifyIndex: Index }, TTL) {
  * @param {Binding | undefined} binding
  * @param {CheckAdoption} adoption
  */
-async function withBinding([first, ...rest], source, binding, adoption) {
+export async function withBinding([first, ...rest], source, binding, adoption) {
   if (!binding || Object.keys(binding).length === 0) return [first, ...rest];
   const step = [{ ...first, Binding: await adoption.writable(source, binding) }, ...rest];
   if (JSON.stringify(step).length > MAX_CHARS)
     throw new Error(`The key ${source} is too large to be written with its checks. Use consul kv export and import.`);
   return step;
-}
-
-/**
- * @param {Entry[]} entries
- * @param {Transfer} how
- */
-async function transferSteps(entries, { from, to, move, adoption }) {
-  const steps = [];
-  for (const entry of entries) {
-    if (move) await requireUnlocked(entry);
-    if (from.endsWith("/") && (CONTROL_KEY.test(entry.Key.slice(from.length)) || WATCH_KEY.test(entry.Key))) continue;
-    const { Key, Value, Flags, TTL, ModifyIndex } = entry;
-    const create = { Verb: "cas", Key: checked(to + Key.slice(from.length)), Value, Flags, TTL, Index: 0 };
-    const step = [create, { Verb: move ? "delete-cas" : "check-index", Key, Index: ModifyIndex }];
-    steps.push(await withBinding(step, Key, bindingOf(entry), adoption));
-  }
-  return steps;
-}
-
-/**
- * Throws if a lock, a check or an existing key would stop the transfer of a folder halfway. Changes nothing.
- * @param {Transfer} how
- * @param {Progress} progress
- */
-export async function checkTransfer(how, progress) {
-  for await (const entries of entriesBelow(how.from, progress.signal)) {
-    const targets = (await transferSteps(entries, how)).map(([{ Key }]) => Key);
-    await requireAbsent(targets, progress);
-  }
-}
-
-/**
- * Copies or moves entries. Never replaces a key, and fails if a source was changed after it was read.
- * @param {Entry[]} entries
- * @param {Transfer} how
- * @param {Progress} progress
- */
-export async function transfer(entries, how, progress) {
-  await apply(await transferSteps(entries, how), progress);
 }
 
 /**

@@ -5,12 +5,13 @@ import { UndoGuard, reportsSnapshot, showSafetySnapshot } from "../components/sa
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
-import { checkTransfer, currentEntry, entriesBelow, exportFolder, remove, setTtl, transfer } from "./bulk.js";
+import { exportFolder, remove, setTtl } from "./bulk.js";
 import { durationField } from "./expiry.js";
 import { keepsHistory } from "./history.js";
 import { asFolder, baseName, checked, isAddressable, keyLink, parentOf } from "./keys.js";
 import { LockedError, breakLocksField, requireUnlocked } from "./locks.js";
 import { ATTRIBUTES, SeenKey } from "./seen-key.js";
+import { transfer } from "./transfer.js";
 
 /** @import { Entry } from "./bulk.js" */
 
@@ -56,6 +57,7 @@ export function openTransfer(source, action) {
   const from = isFolder ? source : source.Key;
   const move = action === "Rename";
   const adoption = new CheckAdoption();
+  const undo = new UndoGuard();
   openDialog({
     title: `${action} ${from}`,
     action,
@@ -63,25 +65,20 @@ export function openTransfer(source, action) {
       <label>New path <input name="to" value=${from} autocomplete="off" required /></label>
       <p class="muted">
         Existing keys are never replaced. TTLs and checks are kept, and start again.
-        ${isFolder ? "The keys that you may read are written in batches, so other clients can see a part of the result." : "End the path with a slash to keep the name of the key."}
+        ${isFolder ? "All keys that you may read are written at once." : "End the path with a slash to keep the name of the key."}
       </p>
-      ${adoption.field()}
+      ${adoption.field()} ${undo.field()}
     `,
     async submit(form, dialog) {
       const name = checked(String(form.get("to")));
       const to = isFolder ? asFolder(name) : name + (name.endsWith("/") ? baseName(from) : "");
       if (isFolder && (to.startsWith(from) || from.startsWith(to)))
         throw new Error("Neither folder may contain the other.");
-      if (isFolder) await checkTransfer({ from, to, move, adoption }, progressIn(dialog, "Checked"));
-      const progress = progressIn(dialog, move ? "Renamed" : "Duplicated");
-      const entry = isFolder ? undefined : await currentEntry(from);
-      if (!isFolder && !entry) throw new Error(`The key ${from} was deleted meanwhile.`);
-      const batches = entry ? [[entry]] : entriesBelow(from, dialog.signal);
-      for await (const batch of batches) {
-        await transfer(batch, { from, to, move, adoption }, progress);
-      }
+      const how = { from, to, isFolder, move, adoption, undo };
+      const { written, omitted } = await transfer(how, progressIn(dialog, "Read"));
       leaveTo(isFolder ? link("kv", to) : keyLink(to));
-      return progress.summary();
+      const rest = omitted > 0 ? `, and left ${count(omitted, "key")} of sessions, locks or rollouts in ${from}` : "";
+      return `${move ? "Renamed" : "Duplicated"} ${count(written, "key")}${rest}`;
     },
   });
 }
