@@ -67,6 +67,12 @@ class KvCopyTest {
       consul kv mv -exclude=held live/app/ live/moved/
       consul kv diff staging/app/ live/moved/
       test "$(consul kv get -keys live/app/)" = live/app/held
+      root() { CONSUL_HTTP_TOKEN_FILE=$PWD/cluster/management.token consul "$@"; }
+      root kv put -check=serfHealth live/moved/checked 1
+      root kv put -check=serfHealth live/elsewhere 1
+      fails 'has health checks' consul kv cp live/moved/ live/again/
+      consul kv cp -exclude=checked live/moved/ live/again/
+      consul kv cp staging/app/a live/moved/c
       echo finished
       """;
 

@@ -78,6 +78,46 @@ class KvGuardTest {
         .contains("[\"app/changed\",\"app/deleted\",\"app/other\"]", "\"Flags\":7", "\"Flags\":8");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void undoesBothSidesOfAMove(boolean hasHistory) throws Exception {
+    String script =
+        """
+        export TMPDIR=$PWD
+        put 'app/from/a?flags=7' new; put app/from/b b; put 'app/to/a?flags=8' old; put app/to/c c
+        all() { consul kv export app/; }; all >before
+        guarded mv -overwrite -prune app/from/ app/to/; show app/from/a; show app/to/a
+        health critical; finish; all | diff before -
+        health passing; guarded mv app/from/a app/from/a2; kill $!; finish; all | diff before -
+        guarded mv -overwrite -prune app/from/ app/to/; kill -KILL $!; finish
+        sed -n 's/^  //p' log | bash -e; all | diff before -
+        guarded mv app/from/b app/to/; put app/from/b theirs; health critical; finish; show app/to/b
+        health passing; consul kv mv -guard=web -bake=100ms app/to/ app/last/; show app/last/c
+        """;
+    assertThat(run(hasHistory, KEYS + SERVICE, script))
+        .containsSubsequence(
+            "app/from/a=none\napp/to/a=new",
+            "The change was undone",
+            "The change was undone",
+            "somebody else has changed \"app/from/b\"",
+            "app/to/b=b",
+            "Success! Moved",
+            "app/last/c=c");
+  }
+
+  @Test
+  void undoesASyncBesideAKeyWhoseHealthHasChanged() throws Exception {
+    String script =
+        """
+        put app/a old; put app/checked 1
+        api kv-health/app/checked -X PUT -d '{"Checks": [{"Node": "n", "CheckID": "protected"}]}'
+        mkdir files; echo new >files/a
+        guarded sync files app/; health critical; finish; show app/a
+        """;
+    assertThat(run(true, KEYS + SERVICE, script))
+        .containsSubsequence("The change was undone", "app/a=old");
+  }
+
   @Test
   void keepsALaterChangeAndRemovesACreatedKeyWithoutHistory() throws Exception {
     String script =

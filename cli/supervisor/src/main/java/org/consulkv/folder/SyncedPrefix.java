@@ -89,6 +89,28 @@ public record SyncedPrefix(
     }
   }
 
+  /// As [#read(Response, String, Predicate)], with the TTL and the health of each key.
+  public static SyncedPrefix readDetails(
+      Transport client, String prefix, Predicate<KvPair> selected) {
+    Response outline = outline(client, prefix);
+    var keys = read(KvCalls.list(client, prefix).param("details", "").send(), prefix, selected);
+    return new SyncedPrefix(
+        prefix,
+        Long.toString(outline.index()),
+        outline.isFiltered(),
+        keys.values,
+        keys.flags,
+        keys.modifyIndexes);
+  }
+
+  /// Returns a closed response whose headers are about the keys alone. Those of a list with
+  /// `?details` also tell of checks, and a sync would take its later index for a change.
+  public static Response outline(Transport client, String prefix) {
+    try (Response response = KvCalls.read(KvCalls.keys(client, prefix).param("limit", "1"))) {
+      return response;
+    }
+  }
+
   public CommandError changedSince(String expectedIndex) {
     return new CommandError(
         "Error! Keys under \""
@@ -113,6 +135,16 @@ public record SyncedPrefix(
     Request request = KvCalls.sync(client, prefix).param("cas", expectedIndex);
     request.paramIfGiven("message", message);
     request.paramIf(breaksLocks, "break-locks", "");
+    return send(request, plan, sender);
+  }
+
+  /// Makes a sync also compare the keys of another prefix, which its body may then name.
+  public static Request comparing(Request sync, String source, String expectedIndex) {
+    return sync.param("source", source).param("source-cas", expectedIndex);
+  }
+
+  /// As [#apply], with a [KvCalls#sync] that has its parameters.
+  public OptionalLong send(Request request, SyncPlan plan, Function<Request, Response> sender) {
     try (Response response = sender.apply(withBody(request, plan))) {
       if (response.status() == CONFLICT && !response.hasKind(FailureKind.LOCKED)) {
         return OptionalLong.empty();

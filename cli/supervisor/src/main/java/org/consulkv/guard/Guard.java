@@ -91,9 +91,7 @@ public final class Guard {
       return Math.max(before.index(), services.lastRetry());
     }
     before.pairs().forEach(this::requireRestorable);
-    if (write instanceof GuardedWrite.OfFolder sync) {
-      sync.requireReversible(client);
-    }
+    write.requireReversible(client);
     try (var manual = new ManualUndo(write, before, client, lines)) {
       if (interrupt.isDone()) {
         throw new CommandError("Error! Nothing was written: the guard was interrupted");

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.digest.Sha256;
@@ -57,6 +58,14 @@ public sealed interface GuardedWrite {
 
   /// Returns false if somebody else has written since `current` was read.
   boolean restore(Transport client, Stored current, Stored before, String reason);
+
+  /// @throws CommandError if the servers would refuse the undo
+  default void requireReversible(Transport client) {}
+
+  /// Its parts that each have one path.
+  default List<GuardedWrite> parts() {
+    return List.of(this);
+  }
 
   private static Stored download(
       Request request, SortedSet<String> keys, Function<KvPair, byte[]> value) {
@@ -173,6 +182,8 @@ public sealed interface GuardedWrite {
     /// Every server accepts a sync of this size.
     private static final long SMALL_BYTES = 1 << 20;
 
+    private static final String LONG_PAST = "1";
+
     @Override
     public String path() {
       return folder.prefix();
@@ -193,7 +204,10 @@ public sealed interface GuardedWrite {
 
     @Override
     public Stored read(Transport client) {
-      return download(KvCalls.list(client.withTimeout(TIMEOUT), path()), keys(), this::shared);
+      Transport limited = client.withTimeout(TIMEOUT);
+      long index = SyncedPrefix.outline(limited, path()).index();
+      return new Stored(
+          index, download(KvCalls.list(limited, path()), keys(), this::shared).pairs());
     }
 
     /// The plan may fill most of the heap, so the guard holds no further copy of a value.
@@ -227,13 +241,19 @@ public sealed interface GuardedWrite {
       return send(client, reverse(), Long.toString(current.index()), reason).isPresent();
     }
 
+    @Override
+    public void requireReversible(Transport client) {
+      SyncPlan reverse = reverse();
+      requireAccepted(plan, reverse, () -> send(client, reverse, LONG_PAST, ""));
+    }
+
     /// The limit of a sync depends on the server's heap. So an undo that is larger than the write
     /// is sent once with an index that is long past, which changes nothing.
-    void requireReversible(Transport client) {
-      SyncPlan reverse = reverse();
-      if (bytes(reverse) > Math.max(bytes(plan), SMALL_BYTES)) {
+    private static void requireAccepted(
+        SyncPlan write, SyncPlan reverse, Supplier<OptionalLong> trial) {
+      if (bytes(reverse) > Math.max(bytes(write), SMALL_BYTES)) {
         try {
-          var _ = send(client, reverse, "1", "");
+          var _ = trial.get();
         } catch (ClientError e) {
           throw new CommandError(
               "Error! Nothing was written: -guard could not undo this change: " + e.text(),
@@ -264,6 +284,91 @@ public sealed interface GuardedWrite {
     /// Each key gets the flags that it had in [#folder].
     private OptionalLong send(Transport client, SyncPlan changes, String index, String text) {
       return folder.apply(client.withTimeout(TIMEOUT), changes, index, text, false, Request::send);
+    }
+  }
+
+  /// The write of `consul kv mv`. Its undo is one sync too, which compares both paths.
+  ///
+  /// @param source the deletion of the moved keys, which is never sent on its own
+  /// @param target its plan includes that deletion
+  record OfMove(OfFolder source, OfFolder target) implements GuardedWrite {
+    public static OfMove of(SyncedPrefix moved, OfFolder target) {
+      SyncPlan deletion = SyncPlan.of(Map.of(), moved.values(), _ -> false, true);
+      return new OfMove(new OfFolder(moved, deletion, moved.index(), "", Request::send), target);
+    }
+
+    @Override
+    public String path() {
+      return target.path();
+    }
+
+    @Override
+    public List<GuardedWrite> parts() {
+      return target.keys().isEmpty() ? List.of(source) : List.of(source, target);
+    }
+
+    @Override
+    public SortedSet<String> keys() {
+      SortedSet<String> keys = source.keys();
+      keys.addAll(target.keys());
+      return keys;
+    }
+
+    /// The index is that of the target.
+    @Override
+    public Stored read(Transport client) {
+      Map<String, Entry> pairs = new TreeMap<>(source.read(client).pairs());
+      Stored written = target.read(client);
+      pairs.putAll(written.pairs());
+      return new Stored(written.index(), pairs);
+    }
+
+    @Override
+    public boolean isResult(String key, @Nullable Entry pair) {
+      boolean isMoved =
+          key.startsWith(source.path())
+              && source.plan().deletions().contains(key.substring(source.path().length()));
+      return isMoved ? pair == null : target.isResult(key, pair);
+    }
+
+    @Override
+    public OptionalLong apply(Transport client, Stored before) {
+      return target.apply(client, before);
+    }
+
+    @Override
+    public boolean restore(Transport client, Stored current, Stored before, String reason) {
+      Stored emptied = source.read(client);
+      String index = Long.toString(current.index());
+      return emptied.pairs().isEmpty()
+          && send(client, index, Long.toString(emptied.index()), reason).isPresent();
+    }
+
+    @Override
+    public void requireReversible(Transport client) {
+      OfFolder.requireAccepted(
+          target.plan(), reverse(), () -> send(client, OfFolder.LONG_PAST, OfFolder.LONG_PAST, ""));
+    }
+
+    /// Its names are whole keys.
+    private SyncPlan reverse() {
+      var whole = new SyncPlan(Map.of(), new TreeMap<>(), new TreeSet<>(), 0, new TreeMap<>());
+      for (OfFolder side : List.of(source, target)) {
+        SyncPlan part = side.reverse();
+        part.writes().forEach((name, value) -> whole.writes().put(side.path() + name, value));
+        part.deletions().forEach(name -> whole.deletions().add(side.path() + name));
+        side.folder()
+            .flags()
+            .forEach((name, flags) -> whole.flags().put(side.path() + name, flags));
+      }
+      return whole;
+    }
+
+    private OptionalLong send(Transport client, String index, String sourceIndex, String text) {
+      Request sync = KvCalls.sync(client.withTimeout(OfFolder.TIMEOUT), path()).param("cas", index);
+      sync.paramIfGiven("message", text);
+      return new SyncedPrefix("", index, false, Map.of(), Map.of(), Map.of())
+          .send(SyncedPrefix.comparing(sync, source.path(), sourceIndex), reverse(), Request::send);
     }
   }
 }

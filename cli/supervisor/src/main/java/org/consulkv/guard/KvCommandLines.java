@@ -11,8 +11,12 @@ public record KvCommandLines(List<String> options, boolean needsToken) {
 
   /// Says which command rolls back.
   public String rollback(String point, String key) {
+    return instruction(List.of(rollbackCommand(point, key)));
+  }
+
+  String rollbackCommand(String point, String key) {
     String target = key.isEmpty() ? "-all" : ShellWords.operand(key);
-    return instruction(List.of(start("rollback") + " " + point + " " + target));
+    return start("rollback") + " " + point + " " + target;
   }
 
   /// Says to run commands that begin with a [#start].

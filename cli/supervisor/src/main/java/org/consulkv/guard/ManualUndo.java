@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.consulkv.base.file.TemporaryFile;
@@ -46,20 +47,27 @@ final class ManualUndo implements AutoCloseable {
       instruction = "";
       return;
     }
+    List<String> rollbacks =
+        write.parts().stream().flatMap(part -> rollback(part, client, lines).stream()).toList();
+    boolean hasHistory = rollbacks.size() == write.parts().size();
+    instruction =
+        "To undo it yourself, "
+            + lines.instruction(
+                hasHistory ? rollbacks : commandsWithoutHistory(write, before, lines));
+  }
+
+  private static Optional<String> rollback(
+      GuardedWrite write, Transport client, KvCommandLines lines) {
     boolean isFolder = !write.keys().equals(Set.of(write.path()));
     // A rollback of all keys would take back the later changes of everybody else.
     OptionalLong point =
         write.path().isEmpty()
             ? OptionalLong.empty()
             : pointInHistory(client, write.path(), isFolder);
-    String how;
-    if (point.isPresent()) {
-      String options = (isFolder ? "-recurse -at=" : "-at=") + point.getAsLong();
-      how = lines.rollback(options, write.path());
-    } else {
-      how = lines.instruction(commandsWithoutHistory(write, before, lines));
-    }
-    instruction = "To undo it yourself, " + how;
+    String option = isFolder ? "-recurse -at=" : "-at=";
+    return point.stream()
+        .mapToObj(at -> lines.rollbackCommand(option + at, write.path()))
+        .findAny();
   }
 
   /// Returns empty if there is no history, or the token may not use it.

@@ -237,8 +237,7 @@ public enum Parameter {
       FLAG,
       "With acquire: takes the lock in the order of the requests, and keeps the value if the body"
           + " is empty."),
-  SOURCE_SYNC(
-      "source", STRING, "The prefix of the keys that are copied. The body may delete them."),
+  SOURCE_SYNC("source", STRING, "The prefix of the keys that are copied. The body may name them."),
   SOURCE_CAS(
       "source-cas",
       UINT64,

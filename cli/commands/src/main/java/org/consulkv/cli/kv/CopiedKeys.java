@@ -84,8 +84,7 @@ record CopiedKeys(
           return !isOmitted;
         };
     terminal.progress().step("Reading " + Quoting.printable(path));
-    SyncedPrefix keys =
-        SyncedPrefix.read(KvCalls.list(client, path).param("details", "").send(), path, selected);
+    SyncedPrefix keys = SyncedPrefix.readDetails(client, path, selected);
     if (isFolder && keys.filtered() && !ExcludedKeys.areHidden(client, path, excluded)) {
       throw KeyEdits.hiddenKeys(path, "this command");
     }

@@ -14,6 +14,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.folder.SyncPlan;
 import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.guard.GuardedWrite;
 import org.consulkv.process.CommandError;
 import org.consulkv.process.ExitCode;
 import org.consulkv.protocol.api.KvCalls;
@@ -59,7 +60,7 @@ public final class KvCopy extends ClientCommand {
         ? new CommandHelp(
             "consul kv mv [options] SOURCE TARGET",
             "Renames a key or a folder in one atomic change",
-            RULES + "\nA move cannot have a -guard. Copy and then delete, each with one.\n",
+            RULES + "\n" + GuardFlags.HELP,
             "consul kv mv app/colour app/color",
             "consul kv mv -dry-run app/ legacy/app/")
         : new CommandHelp(
@@ -126,11 +127,7 @@ public final class KvCopy extends ClientCommand {
   private void validate(String from, String to) {
     guard.validate();
     boolean isFolder = from.endsWith("/");
-    if (moves && guard.isSet()) {
-      throw new CommandError(
-          "Error! -guard cannot undo a move.",
-          List.of("Run \"consul kv cp -guard\", and then \"consul kv delete -guard\"."));
-    } else if (format.isJson() && !dryRun.isOn()) {
+    if (format.isJson() && !dryRun.isOn()) {
       throw new CommandError("Error! -format=json needs -dry-run");
     } else if (!isFolder && (prune.isOn() || exclude.isSet())) {
       throw new CommandError("Error! -prune and -exclude need a folder: end SOURCE with a slash");
@@ -191,10 +188,10 @@ public final class KvCopy extends ClientCommand {
         fromContext.isSet()
             ? plain
             : request ->
-                plain.apply(
-                    request.param("source", source.prefix()).param("source-cas", source.index()));
+                plain.apply(SyncedPrefix.comparing(request, source.prefix(), source.index()));
+    var write = new GuardedWrite.OfFolder(target, plan, target.index(), message.text(), sender);
     return guard.isSet()
-        ? new KeyEdits(target, plan).guarded(guard, message.text(), sender, client, terminal)
+        ? guard.run(moves ? GuardedWrite.OfMove.of(source, write) : write, client, terminal)
         : target
             .apply(client, plan, target.index(), message.text(), false, sender)
             .orElseThrow(() ->

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param maxValueBytes `limits.kv_max_value_size`
 /// @param breaksLocks whether it may take a lock from its holder
 /// @param requiresUndo as for [SafetySnapshots#before]
-/// @param source null unless it copies keys, which it may then also delete
+/// @param source null unless it copies keys, which it may then also change
 public record KvSync(
     Key prefix,
     OptionalLong expectedIndex,
@@ -67,7 +67,7 @@ public record KvSync(
   @Override
   public void validate() {
     if (prefix.encoded().length() > MAX_PREFIX_BYTES
-        || deletable().encoded().length() > MAX_PREFIX_BYTES) {
+        || otherPrefix().encoded().length() > MAX_PREFIX_BYTES) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The prefix is longer than " + MAX_PREFIX_BYTES + " bytes");
     }
@@ -82,8 +82,8 @@ public record KvSync(
     return source == null ? target : target.and(KvPermissions.list(context, source.prefix()));
   }
 
-  /// The further prefix below which it may delete keys.
-  private Key deletable() {
+  /// The further prefix below which it may change keys.
+  private Key otherPrefix() {
     return source == null ? prefix : source.prefix();
   }
 
@@ -101,7 +101,7 @@ public record KvSync(
     MemoryBudget.Transfer memory =
         MemoryBudget.INPUT.begin(context.caller().id(), Thread.currentThread()::interrupt);
     try {
-      List<Edit> edits = SyncBody.read(body, prefix, deletable(), maxValueBytes, memory);
+      List<Edit> edits = SyncBody.read(body, prefix, otherPrefix(), maxValueBytes, memory);
       requirePermission(context, edits);
       SafetySnapshot saved = savePrevious(context, edits);
       return new WithSafetySnapshot<>(

@@ -43,7 +43,7 @@ final class SyncBody {
 
   private final JsonParser json;
   private final Key prefix;
-  private final Key deletable;
+  private final Key otherPrefix;
   private final long maxValueBytes;
   private final long maxBytes = Math.min(MAX_BYTES, HeapShare.INPUT.bytes());
   private final MemoryBudget.Transfer memory;
@@ -54,30 +54,30 @@ final class SyncBody {
   private SyncBody(
       JsonParser json,
       Key prefix,
-      Key deletable,
+      Key otherPrefix,
       long maxValueBytes,
       MemoryBudget.Transfer memory) {
     this.json = json;
     this.prefix = prefix;
-    this.deletable = deletable;
+    this.otherPrefix = otherPrefix;
     this.maxValueBytes = maxValueBytes;
     this.memory = memory;
   }
 
   /// Reads and closes the body.
   ///
-  /// @param deletable a further prefix that deleted keys may have
+  /// @param otherPrefix a further prefix that the keys may have
   /// @param memory is charged with the edits
   /// @throws ApiException if the body is invalid, incomplete or too large
   static List<Edit> read(
       InputStream body,
       Key prefix,
-      Key deletable,
+      Key otherPrefix,
       long maxValueBytes,
       MemoryBudget.Transfer memory) {
     try (body;
         JsonParser json = factory(maxValueBytes).createParser(ObjectReadContext.empty(), body)) {
-      return new SyncBody(json, prefix, deletable, maxValueBytes, memory).readAll();
+      return new SyncBody(json, prefix, otherPrefix, maxValueBytes, memory).readAll();
     } catch (StreamConstraintsException e) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
@@ -199,7 +199,7 @@ final class SyncBody {
     Key key = edit.key();
     KvPermissions.requireName(key);
     if (!key.encoded().startsWith(prefix.encoded())
-        && !(edit.deletes() && key.encoded().startsWith(deletable.encoded()))) {
+        && !key.encoded().startsWith(otherPrefix.encoded())) {
       throw refused(ErrorKind.BAD_REQUEST, key, "does not start with the prefix");
     }
     if (!keys.add(key)) {
