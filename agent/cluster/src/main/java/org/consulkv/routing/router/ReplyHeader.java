@@ -33,10 +33,6 @@ public record ReplyHeader(
         datacenter, state.cluster(), state.stateIndex(), state.contact().isLeaderless(), term, 0);
   }
 
-  public ReplyHeader at(long otherTerm, long otherApplied) {
-    return new ReplyHeader(datacenter, cluster, index, isLeaderless, otherTerm, otherApplied);
-  }
-
   /// The position that an attempt names.
   public TermPosition position() {
     return term == 0 ? TermPosition.NONE : new TermPosition(cluster, term, index);
