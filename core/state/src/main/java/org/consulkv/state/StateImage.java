@@ -219,14 +219,6 @@ public final class StateImage {
     return image.version;
   }
 
-  /// Reads and verifies a whole file.
-  ///
-  /// @throws IOException if it is damaged, incomplete, or of a version that this release does not
-  ///   know
-  public static StateImage read(Schema schema, InputStream source) throws IOException {
-    return new Reader(schema, source, Substitution.NONE).finish();
-  }
-
   /// Reads a file whose bytes may arrive in parts. It cannot be used after an exception.
   ///
   /// Threading: confined to one thread.
@@ -263,7 +255,8 @@ public final class StateImage {
 
     /// Reads the rest of the file.
     ///
-    /// @throws IOException like [StateImage#read]
+    /// @throws IOException if the file is damaged, incomplete, or of a version that this release
+    ///   does not know
     public StateImage finish() throws IOException {
       while (!ended) {
         readField();

@@ -86,20 +86,6 @@ public sealed interface SyncCommand extends Command {
       edits = List.copyOf(edits);
     }
 
-    /// A sync that copies no keys.
-    public Commit(
-        long upload,
-        long parts,
-        List<Edit> edits,
-        Key prefix,
-        boolean compares,
-        long expectedIndex,
-        String message,
-        boolean breaksLocks) {
-      this(
-          upload, parts, edits, prefix, compares, expectedIndex, message, breaksLocks, null, false);
-    }
-
     @Override
     public int requiredVersion() {
       return source != null || setsTtls ? StateVersion.COPIES : StateVersion.FIRST;

@@ -113,7 +113,7 @@ public final class UploadDecoder {
 
   /// Returns the state in the parts, of which the first ones may have been added.
   ///
-  /// @throws IOException like [StateImage#read]
+  /// @throws IOException like [StateImage.Reader#finish]
   StateImage finish(StateView present, List<UploadSpool.Content> parts) throws IOException {
     if (failed || added > parts.size()) {
       clear();

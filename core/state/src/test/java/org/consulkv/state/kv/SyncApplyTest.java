@@ -43,7 +43,8 @@ class SyncApplyTest {
 
   private Outcome commit(long upload, int parts, long index, Edit... edits) {
     return store.apply(
-        new SyncCommand.Commit(upload, parts, List.of(edits), PREFIX, true, index, "why", false));
+        new SyncCommand.Commit(
+            upload, parts, List.of(edits), PREFIX, true, index, "why", false, null, false));
   }
 
   private void reap() {

@@ -193,7 +193,9 @@ class BackgroundApplyTest {
                 : SyncCommand.Edit.set(key, gen.bytes(2), 0);
           };
       apply(new SyncCommand.Stage(1, 0, List.of(edit.get(), edit.get())));
-      apply(new SyncCommand.Commit(1, 1, List.of(edit.get()), prefix, false, 0, "why", false));
+      apply(
+          new SyncCommand.Commit(
+              1, 1, List.of(edit.get()), prefix, false, 0, "why", false, null, false));
     } else {
       var point = HistoryPoint.ofIndex(Math.max(3, plain.index() - gen.below(60)));
       apply(new HistoryCommand.Rollback(prefix, true, point, gen.onceIn(2), 0, false));

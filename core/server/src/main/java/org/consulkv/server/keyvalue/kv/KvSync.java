@@ -52,18 +52,6 @@ public record KvSync(
   /// Apply looks up every beginning of the prefix.
   private static final int MAX_PREFIX_BYTES = 4096;
 
-  /// A sync that copies no keys.
-  public KvSync(
-      Key prefix,
-      OptionalLong expectedIndex,
-      String message,
-      InputStream body,
-      long maxValueBytes,
-      boolean breaksLocks,
-      boolean requiresUndo) {
-    this(prefix, expectedIndex, message, body, maxValueBytes, breaksLocks, requiresUndo, null);
-  }
-
   @Override
   public void validate() {
     if (prefix.encoded().length() > MAX_PREFIX_BYTES

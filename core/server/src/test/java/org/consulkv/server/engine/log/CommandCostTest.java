@@ -57,8 +57,10 @@ class CommandCostTest {
   void onlyThePartsOfAStagedSyncUseTheShareOfTheServer() {
     CallerId caller = CallerId.ofToken("a");
     var stage = new SyncCommand.Stage(1, 0, List.of());
-    var staged = new SyncCommand.Commit(1, 1, List.of(), Key.of("a/"), false, 0, "", false);
-    var small = new SyncCommand.Commit(0, 0, List.of(), Key.of("a/"), false, 0, "", false);
+    var staged =
+        new SyncCommand.Commit(1, 1, List.of(), Key.of("a/"), false, 0, "", false, null, false);
+    var small =
+        new SyncCommand.Commit(0, 0, List.of(), Key.of("a/"), false, 0, "", false, null, false);
 
     assertThat(CommandCost.share(stage, 1, caller)).isEqualTo(CallerId.SYSTEM);
     assertThat(CommandCost.share(staged, COSTLY, caller)).isEqualTo(caller);

@@ -140,7 +140,9 @@ class CommandQueueTest {
   }
 
   private void proposeLargeSync(CallerId caller) {
-    var sync = new SyncCommand.Commit(1, 1, List.of(), Key.of(caller.name()), false, 0, "", false);
+    var sync =
+        new SyncCommand.Commit(
+            1, 1, List.of(), Key.of(caller.name()), false, 0, "", false, null, false);
     var _ = queue.propose(caller, CommandCost.COSTLY, sync, Bytes.utf8(caller.name()));
   }
 

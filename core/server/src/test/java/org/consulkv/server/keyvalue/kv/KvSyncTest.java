@@ -39,7 +39,8 @@ class KvSyncTest {
 
   private KvOutcome.Synced sync(String body) {
     var in = new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8));
-    return node.run(new KvSync(Key.of("p/"), OptionalLong.empty(), "", in, 3000, false, false))
+    return node.run(
+            new KvSync(Key.of("p/"), OptionalLong.empty(), "", in, 3000, false, false, null))
         .join()
         .result();
   }
