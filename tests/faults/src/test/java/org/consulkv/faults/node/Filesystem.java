@@ -51,7 +51,12 @@ public final class Filesystem implements AutoCloseable {
     try {
       Path filler = root.resolve("filler");
       long bytes = Files.getFileStore(root).getUsableSpace() - leftBytes;
-      Shell.run(List.of("fallocate", "-l", Long.toString(bytes), filler.toString()));
+      var command = new ProcessBuilder("fallocate", "-l", Long.toString(bytes), filler.toString());
+      String failure = Shell.failure(command.redirectErrorStream(true));
+      // If the server has written meanwhile, the file takes what is left.
+      if (!failure.isEmpty() && !(leftBytes == 0 && failure.contains("No space left"))) {
+        throw new AssertionError(failure);
+      }
       return filler;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
