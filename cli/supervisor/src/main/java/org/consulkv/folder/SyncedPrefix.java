@@ -94,9 +94,10 @@ public record SyncedPrefix(
       Transport client, String prefix, Predicate<KvPair> selected) {
     Response outline = outline(client, prefix);
     var keys = read(KvCalls.list(client, prefix).param("details", "").send(), prefix, selected);
+    // A stale list can be older than the outline, and a sync must then notice the change.
     return new SyncedPrefix(
         prefix,
-        Long.toString(outline.index()),
+        Long.toString(Math.min(outline.index(), Long.parseLong(keys.index))),
         outline.isFiltered(),
         keys.values,
         keys.flags,

@@ -206,8 +206,9 @@ public sealed interface GuardedWrite {
     public Stored read(Transport client) {
       Transport limited = client.withTimeout(TIMEOUT);
       long index = SyncedPrefix.outline(limited, path()).index();
-      return new Stored(
-          index, download(KvCalls.list(limited, path()), keys(), this::shared).pairs());
+      Stored listed = download(KvCalls.list(limited, path()), keys(), this::shared);
+      // A stale list can be older than the outline.
+      return new Stored(Math.min(index, listed.index()), listed.pairs());
     }
 
     /// The plan may fill most of the heap, so the guard holds no further copy of a value.

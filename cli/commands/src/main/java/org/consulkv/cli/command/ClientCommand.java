@@ -46,17 +46,8 @@ public abstract class ClientCommand extends Command {
     return client;
   }
 
-  /// Lets a command follow the convention of another program.
-  protected int exitStatus(List<String> arguments, int status) {
-    return status;
-  }
-
   @Override
   protected final int run(List<String> arguments, Terminal terminal) {
-    return exitStatus(arguments, runWithClient(arguments, terminal));
-  }
-
-  private int runWithClient(List<String> arguments, Terminal terminal) {
     Client client;
     try {
       client = new Client(clientFlags.config(terminal));

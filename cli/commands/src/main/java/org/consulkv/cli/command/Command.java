@@ -113,8 +113,20 @@ public abstract class Command {
       terminal.error(e.text());
       terminal.usage(shortHelp());
       suggestFlags(e, terminal);
-      return onInvalidFlags(e, terminal);
+      List<String> operands = arguments.stream().filter(it -> !it.startsWith("-")).toList();
+      return exitStatus(operands, onInvalidFlags(e, terminal));
     }
+    return exitStatus(rest, checkAndRun(arguments, rest, terminal));
+  }
+
+  /// Lets a command follow the convention of another program.
+  ///
+  /// @param arguments those after the flags; after an invalid flag, all that start with no dash
+  protected int exitStatus(List<String> arguments, int status) {
+    return status;
+  }
+
+  private int checkAndRun(List<String> arguments, List<String> rest, Terminal terminal) {
     for (int i = 0; i < arguments.size() - Math.max(0, rest.size() - textArguments); i++) {
       if (!Ascii.isAscii(arguments.get(i)) && !RawText.isUtf8(arguments.get(i))) {
         return terminal.fail(

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.WatchKeyNames;
 import org.consulkv.cli.client.Client;
@@ -91,8 +92,9 @@ record CopiedKeys(
     return new CopiedKeys(keys, ttls, checked, omitted);
   }
 
+  /// @param hints further ones for a single key that is missing
   /// @throws CommandError if there is no key
-  CopiedKeys required() {
+  CopiedKeys required(String... hints) {
     String path = keys.prefix();
     if (keys.values().isEmpty() && !omitted.isEmpty()) {
       throw inUse(omitted.iterator().next());
@@ -101,7 +103,9 @@ record CopiedKeys(
           ? new CommandError("Error! The folder " + Quoting.go(path) + " has no keys")
           : new CommandError(
               "Error! No key exists at: " + Quoting.printable(path),
-              List.of("End the name with a slash if it is a folder."));
+              Stream.concat(
+                      Stream.of("End the name with a slash if it is a folder."), Stream.of(hints))
+                  .toList());
     }
     return this;
   }

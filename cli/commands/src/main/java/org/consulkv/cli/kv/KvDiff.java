@@ -110,7 +110,9 @@ public final class KvDiff extends ClientCommand {
   /// `diff` has 1 for differences and 2 for errors, which is the reverse of our other commands.
   @Override
   protected int exitStatus(List<String> arguments, int status) {
-    if (arguments.size() < 2 || arguments.get(1).startsWith("-") || status == ExitCode.OK) {
+    boolean hasOneName =
+        arguments.size() < 2 || (arguments.get(1).startsWith("-") && hasMisplacedOptions());
+    if (hasOneName || status == ExitCode.OK) {
       return status;
     }
     return status == ExitCode.NO_MATCH ? 1 : 2;
@@ -123,11 +125,12 @@ public final class KvDiff extends ClientCommand {
               + " the first with a slash.");
     }
     Client origin = fromContext.isSet() ? clientOf(fromContext.text(), terminal) : client;
+    String history = "To compare two points in the history of a key, pass them as -from and -to.";
     CopiedKeys first =
-        CopiedKeys.read(origin, names.getFirst(), exclude.all(), terminal).required();
+        CopiedKeys.read(origin, names.getFirst(), exclude.all(), terminal).required(history);
     SyncPlan plan =
         CopiedKeys.read(client, names.getLast(), exclude.all(), terminal)
-            .required()
+            .required(history)
             .planFor(first, true);
     if (format.isJson()) {
       OutputFormat.printJson(

@@ -2,8 +2,15 @@ package org.consulkv.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.folder.SyncPlan;
+import org.consulkv.folder.SyncedPrefix;
+import org.consulkv.guard.GuardedWrite;
+import org.consulkv.protocol.http.Request;
 import org.consulkv.protocol.json.JsonObject;
 import org.consulkv.protocol.json.JsonWriter;
 import org.consulkv.protocol.presence.Registrant;
@@ -56,6 +63,16 @@ class GuardTest {
     agent.on(WRITE, 200, "true");
     assertThat(put()).isOne();
     assertThat(shell.err()).contains("Somebody else has changed \"a\"");
+  }
+
+  @Test
+  void bindsTheUndoOfAFolderToTheIndexOfTheValuesThatItHasRead() {
+    agent.on("GET /v1/kv/a?keys=&limit=1", 200, "[\"a\"]", "X-Consul-Index: 12");
+    agent.on("GET /v1/kv/a?details=&recurse=", 200, WRITTEN, "X-Consul-Index: 9");
+    var folder = new SyncedPrefix("a", "7", false, Map.of(), Map.of(), Map.of());
+    SyncPlan plan = SyncPlan.of(Map.of("", new byte[] {'1'}), Map.of(), _ -> false, false);
+    var write = new GuardedWrite.OfFolder(folder, plan, "7", "", Request::send);
+    assertThat(write.read(new Client(ClientConfig.of(agent.address()))).index()).isEqualTo(9);
   }
 
   @Test

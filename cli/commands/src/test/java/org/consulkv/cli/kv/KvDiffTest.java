@@ -9,6 +9,8 @@ import org.consulkv.cli.FakeAgent;
 import org.consulkv.folder.LineDiff;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KvDiffTest {
   private final FakeAgent agent = new FakeAgent();
@@ -37,5 +39,19 @@ class KvDiffTest {
     agent.on("GET /v1/kv/foo?at=3", 410, "too old");
     assertThat(shell.run("kv", "diff", "-from=3", "foo")).isOne();
     assertThat(shell.err()).contains("410", "too old");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-bogus a b, 2",
+    "-exclude x -bogus a/ b/, 2",
+    "-format=xml a b, 2",
+    "-- a// -b, 2",
+    "-bogus a, 1",
+    "-format=xml a, 1",
+    "a -from 5m, 1"
+  })
+  void failsAsDiffDoesOnlyWithTwoNames(String line, int status) {
+    assertThat(shell.run(("kv diff " + line).split(" "))).isEqualTo(status);
   }
 }
