@@ -91,7 +91,8 @@ final class LargeData {
     each(90, i -> put("/v1/kv/large/" + text(i, 30_000) + "/key?check-ttl=1h", ""));
   }
 
-  /// Each version changes the status of all checks.
+  /// Each version changes the status of all checks. The outputs have many words, because the
+  /// activity log omits the word that it has cut.
   private void writeFailures() {
     String status = version % 2 == 0 ? "warning" : "critical";
     each(
@@ -106,7 +107,7 @@ final class LargeData {
                             250,
                             i ->
                                 "{'CheckID':'c%d','Name':'c','Status':'%s','Output':'%s'}"
-                                    .formatted(i, status, text(i, 2000))))));
+                                    .formatted(i, status, text(i, 2000).replace("xx", "x "))))));
   }
 
   private void writeNodes() {

@@ -174,7 +174,7 @@ class ResponseBoundsTest {
     JsonNode content = operation.at("/responses/200/content");
     JsonNode schema = content.at("/application~1json/schema");
     return content.isEmpty()
-        || schema.path("type").asString().equals("boolean")
+        || schema.path("type").stringValue("").equals("boolean")
         || schema.path("$ref").asString().endsWith("/Created");
   }
 
