@@ -88,7 +88,8 @@ public final class CrashDetector implements AutoCloseable {
   private CompletableFuture<Bytes> hold(String caller) {
     Watch watch = watches.get(caller);
     if (watch == null) {
-      throw new RpcException(RpcException.Reason.UNREACHABLE, "the caller is no voter yet");
+      return CompletableFuture.failedFuture(
+          new RpcException(RpcException.Reason.UNREACHABLE, "the caller is no voter yet"));
     }
     var call = new CompletableFuture<Bytes>();
     CompletableFuture<Bytes> previous = watch.incoming;
