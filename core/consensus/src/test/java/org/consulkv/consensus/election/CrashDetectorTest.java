@@ -104,7 +104,7 @@ class CrashDetectorTest {
 
     assertThat(first).isDone();
     assertThat(second).isNotDone();
-    assertThatThrownBy(() -> callOf("stranger").join()).isInstanceOf(RpcException.class);
+    assertThatThrownBy(() -> callOf("stranger").join()).hasCauseInstanceOf(RpcException.class);
   }
 
   @Test
