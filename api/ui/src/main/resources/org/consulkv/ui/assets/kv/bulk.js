@@ -129,10 +129,10 @@ export async function* existing(keys, signal) {
 }
 
 /**
- * Writes a value that may be too large for a transaction, then applies the other operations.
- * @param {Operation[]} step
+ * Writes a value that may be too large for a transaction.
+ * @param {Operation} operation
  */
-async function applyLarge([{ Key, Value = "", Flags, TTL, Index }, ...rest]) {
+async function applyLarge({ Key, Value = "", Flags, TTL, Index }) {
   const request = {
     path: `kv/${encodePath(Key)}`,
     params: { flags: Flags, ttl: TTL, cas: Index },
@@ -140,7 +140,6 @@ async function applyLarge([{ Key, Value = "", Flags, TTL, Index }, ...rest]) {
   };
   if (!(await write({ ...request, needs: rule("key", Key, "write") })))
     throw new Error(`The key ${Key} ${conflictOf(Index)}.`);
-  if (rest.length > 0) await transact(rest);
 }
 
 /**
@@ -155,7 +154,7 @@ async function apply(steps, progress) {
       operations += steps[end].length;
       if (chars > MAX_CHARS || operations > MAX_OPERATIONS) break;
     }
-    await (end > start ? transact(steps.slice(start, end).flat()) : applyLarge(steps[end++]));
+    await (end > start ? transact(steps.slice(start, end).flat()) : applyLarge(steps[end++][0]));
     progress.advance(end - start);
   }
 }
@@ -197,7 +196,7 @@ export async function remove(target, breaksLocks, undo) {
  * @param {string} TTL empty to remove it, which only a write can
  */
 export function setTtl({ Key, Value, Flags, ModifyIndex: Index }, TTL) {
-  if (!TTL) return applyLarge([{ Verb: "cas", Key, Value, Flags, Index }]);
+  if (!TTL) return applyLarge({ Verb: "cas", Key, Value, Flags, Index });
   return transact([
     { Verb: "check-index", Key, Index },
     { Verb: "renew", Key, TTL },
