@@ -104,8 +104,8 @@ public record SyncedPrefix(
         keys.modifyIndexes);
   }
 
-  /// Returns a closed response whose headers are about the keys alone. Those of a list with
-  /// `?details` also tell of checks, and a sync would take its later index for a change.
+  /// Returns a closed response whose headers depend only on the keys. The index of a list with
+  /// `?details` also rises when a check changes, so a sync that compared it would always fail.
   public static Response outline(Transport client, String prefix) {
     try (Response response = KvCalls.read(KvCalls.keys(client, prefix).param("limit", "1"))) {
       return response;
