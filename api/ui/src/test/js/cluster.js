@@ -76,6 +76,7 @@ export function clusterTests() {
     }
     await gone(page, "Snapshot file");
     await see(page, "The previous state");
+    await submit(page, "Close");
     assert.equal(await agent.value("restored"), "before");
   });
 
