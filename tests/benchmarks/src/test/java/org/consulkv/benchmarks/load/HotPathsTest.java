@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.consulkv.benchmarks.load.OperationCounter.Step;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -73,7 +74,7 @@ class HotPathsTest {
       count("get", counter, repeat(client, Requests.get("/v1/kv/" + KEY)));
       count("put", counter, write(client, Requests.put(KEY)));
       count("txn-10", counter, write(client, Requests.txn("bench/txn/", 0, 10)));
-      countBlockingQueries(server, client, counter);
+      countBlockingQueries(server, counter);
       ServiceWorkloads.register(client, INSTANCES);
       Step change = write(client, ServiceWorkloads.check(0, "passing"));
       Step health = repeat(client, Requests.get(ServiceWorkloads.HEALTH));
@@ -158,23 +159,28 @@ class HotPathsTest {
   }
 
   /// Counts a query until it waits, and a write until the waiting queries have their responses.
-  private void countBlockingQueries(ServerProcess server, Client writer, OperationCounter counter)
+  ///
+  /// Connections alternate between the two event loops, and no watcher shares that of the writer.
+  /// There, the scheduler would decide whether the two kinds of responses need one wake-up or two.
+  private void countBlockingQueries(ServerProcess server, OperationCounter counter)
       throws IOException {
-    Step write = write(writer, Requests.put(KEY));
-    List<Client> watchers = new ArrayList<>();
+    List<Client> connections = new ArrayList<>();
     try {
-      for (int i = 0; i < WATCHERS; i++) {
-        watchers.add(Client.connect(server.http()));
-        watchers.getLast().sendOk(Requests.get("/v1/kv/" + KEY));
+      for (int i = 0; i < 2 * WATCHERS; i++) {
+        connections.add(Client.connect(server.http()));
+        connections.getLast().sendOk(Requests.get("/v1/kv/" + KEY));
       }
+      Step write = write(connections.getFirst(), Requests.put(KEY));
+      List<Client> watchers =
+          IntStream.range(0, WATCHERS).mapToObj(i -> connections.get(2 * i + 1)).toList();
       Step wakeAll = () -> wake(write, watchers);
       count("wake-up-10", counter, () -> block(watchers), wakeAll);
       List<Client> one = watchers.subList(0, 1);
       block(one);
       count("blocking-query", counter, () -> wake(write, one), () -> block(one));
     } finally {
-      for (Client watcher : watchers) {
-        watcher.close();
+      for (Client connection : connections) {
+        connection.close();
       }
     }
   }
