@@ -4,7 +4,7 @@
 
   <groupId>org.consulkv</groupId>
   <artifactId>consul-kv</artifactId>
-  <version>3.0.0-SNAPSHOT</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
   <name>consul-kv</name>
   <description>A distributed key-value store with health checking, service discovery and watches</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.consulkv</groupId>
     <artifactId>consul-kv</artifactId>
-    <version>3.0.0-SNAPSHOT</version>
+    <version>3.0.0</version>
   </parent>
   <artifactId>consul-kv-app</artifactId>
   <description>Entry point, launcher and distribution</description>

@@ -15,7 +15,7 @@
       <dependency>
         <groupId>org.consulkv</groupId>
         <artifactId>consul-kv-bom</artifactId>
-        <version>3.0.0-SNAPSHOT</version>
+        <version>3.0.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -5,7 +5,7 @@
   <!-- No parent: importing this would also impose the parent's versions of Netty, Jackson and JUnit. -->
   <groupId>org.consulkv</groupId>
   <artifactId>consul-kv-bom</artifactId>
-  <version>3.0.0-SNAPSHOT</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
   <name>consul-kv-bom</name>
   <description>The versions of the Java libraries of consul-kv</description>

@@ -5,7 +5,7 @@
   <!-- No parent, like a user's project: Spring Boot chooses the versions of all libraries. -->
   <groupId>org.consulkv</groupId>
   <artifactId>consul-kv-frameworks</artifactId>
-  <version>3.0.0-SNAPSHOT</version>
+  <version>3.0.0</version>
   <name>consul-kv-frameworks</name>
   <description>Runs the examples of docs/guides/jvm.md, the starter beside Spring Cloud Consul, and the resolver on gRPC 1.63</description>
 

@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.consulkv</groupId>
     <artifactId>consul-kv</artifactId>
-    <version>3.0.0-SNAPSHOT</version>
+    <version>3.0.0</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>consul-kv-interop</artifactId>
