@@ -92,7 +92,7 @@ meth public void isolate(int)
 meth public void restart(int)
 meth public void stop(int)
 supr java.lang.Object
-hfds PROPERTY_PREFIXES,addresses,classClients,control,dnsPort,inTest,replacedProperties,settings,testClients
+hfds PROPERTY_PREFIXES,addresses,classClients,control,dnsPort,inTest,log,replacedProperties,settings,testClients
 
 CLSS abstract interface org.consulkv.junit.package-info
  anno 0 org.jspecify.annotations.NullMarked()

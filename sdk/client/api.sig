@@ -135,7 +135,7 @@ meth public java.util.Optional<java.lang.String> problem()
 meth public void close()
 meth public {org.consulkv.client.ConfigBinding%0} get()
 supr java.lang.Object
-hfds binder,listener,problem,updating,value,watches
+hfds binder,changes,folders,listener,problem,reads,tracker,updating,value,watches
 
 CLSS public final org.consulkv.client.ConfigSource
 meth public !varargs static org.consulkv.client.ConfigSource of(java.lang.String[])
@@ -159,14 +159,25 @@ hfds MAX_REASON_LENGTH,index,prefixes,refusal,version
 CLSS public final static org.consulkv.client.ConfigStatus$Refusal
  outer org.consulkv.client.ConfigStatus
 cons public init(java.lang.String,long,java.lang.String)
+cons public init(java.lang.String,long,java.lang.String,java.lang.String)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
+meth public java.lang.String key()
 meth public java.lang.String reason()
 meth public java.lang.String version()
 meth public long index()
 supr java.lang.Record
-hfds index,reason,version
+hfds index,key,reason,version
+
+CLSS public final org.consulkv.client.ConfigTracker
+cons public init(java.util.List<java.lang.String>)
+intf java.util.function.Supplier<org.consulkv.client.ConfigStatus>
+meth public org.consulkv.client.ConfigStatus get()
+meth public void loaded(java.util.List<org.consulkv.client.KvEntry>,long,boolean)
+meth public void refused(java.util.List<org.consulkv.client.KvEntry>,long,java.lang.String,java.lang.String)
+supr java.lang.Object
+hfds listeners,loaded,status
 
 CLSS public final !enum org.consulkv.client.Consistency
 fld public final static org.consulkv.client.Consistency CONSISTENT
@@ -192,7 +203,7 @@ meth public static org.consulkv.client.ConsulClient$Builder builderFromEnvironme
 meth public static org.consulkv.client.ConsulClient$Builder builderFromEnvironment(java.util.Map<java.lang.String,java.lang.String>)
 meth public void close()
 supr java.lang.Object
-hfds background,reads,transport
+hfds reads,sessions
 
 CLSS public final static org.consulkv.client.ConsulClient$Builder
  outer org.consulkv.client.ConsulClient
@@ -213,7 +224,7 @@ meth public org.consulkv.client.ConsulClient$Builder tlsVerify(boolean)
 meth public org.consulkv.client.ConsulClient$Builder token(java.lang.String)
 meth public org.consulkv.client.ConsulClient$Builder tokenFile(java.nio.file.Path)
 supr java.lang.Object
-hfds MAX_PORT,addresses,basicAuth,environment,http,onError,scope,stateDirectory,timeout,tls,token,tokenFile
+hfds addresses,basicAuth,environment,http,onError,scope,stateDirectory,timeout,tls,token,tokenFile,tokenFileNeedsTls,tokenNeedsTls
 
 CLSS public final org.consulkv.client.ConsulException
 innr public final static !enum Kind
@@ -222,7 +233,7 @@ meth public int status()
 meth public java.lang.String errorKind()
 meth public org.consulkv.client.ConsulException$Kind kind()
 supr java.lang.RuntimeException
-hfds CONNECTION_LIMIT,MAX_CAUSES,error,kind
+hfds CONNECTION_LIMIT,error,isWithoutEffect,kind
 
 CLSS public final static !enum org.consulkv.client.ConsulException$Kind
  outer org.consulkv.client.ConsulException
@@ -240,6 +251,17 @@ meth public static org.consulkv.client.ConsulException$Kind valueOf(java.lang.St
 meth public static org.consulkv.client.ConsulException$Kind[] values()
 supr java.lang.Enum<org.consulkv.client.ConsulException$Kind>
 
+CLSS public final org.consulkv.client.EphemeralKeys
+intf java.lang.AutoCloseable
+meth public boolean delete(java.lang.String)
+meth public boolean isAlive()
+meth public boolean put(java.lang.String,byte[])
+meth public boolean put(java.lang.String,java.lang.String)
+meth public java.util.concurrent.CompletableFuture<org.consulkv.client.EphemeralKeys> ended()
+meth public void close()
+supr java.lang.Object
+hfds FIRST_PAUSE,RETRIES,agents,clock,ended,kv,lease,renewals,session
+
 CLSS public final org.consulkv.client.FencedLock
 intf java.lang.AutoCloseable
 meth public boolean isHeld()
@@ -248,7 +270,7 @@ meth public java.util.concurrent.CompletableFuture<org.consulkv.client.FencedLoc
 meth public long fence()
 meth public void close()
 supr java.lang.Object
-hfds RETRY_DELAY,clock,contender,ended,fence,monitor
+hfds RETRY_DELAY,UNWATCHED,clock,contender,ended,fence,monitor
 
 CLSS public final org.consulkv.client.Kv
 meth public !varargs org.consulkv.client.TxnResult transaction(org.consulkv.client.KvOperation[])
@@ -257,19 +279,23 @@ meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0
 meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(org.consulkv.client.ConfigSource,java.lang.Class<{%%0}>)
 meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(org.consulkv.client.ConfigSource,java.lang.Class<{%%0}>,java.util.function.Consumer<? super {%%0}>)
 meth public boolean bind(java.lang.String,org.consulkv.client.KvBinding)
+meth public boolean compareAndSet(java.lang.String,long,byte[])
 meth public boolean compareAndSet(java.lang.String,long,java.lang.String)
 meth public boolean heartbeat(java.lang.String)
 meth public boolean heartbeat(java.lang.String,org.consulkv.client.KvHealth$Status,java.lang.String)
 meth public boolean renew(java.lang.String)
+meth public java.lang.String update(java.lang.String,java.util.function.Function<java.util.Optional<java.lang.String>,java.lang.String>)
 meth public java.util.List<java.lang.String> keys(java.lang.String)
 meth public java.util.List<org.consulkv.client.KvEntry> list(java.lang.String)
 meth public java.util.List<org.consulkv.client.KvHealth> listHealth(java.lang.String)
 meth public java.util.Optional<java.lang.String> getText(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvHealth> health(java.lang.String)
+meth public org.consulkv.client.EphemeralKeys ephemeral(java.time.Duration)
 meth public org.consulkv.client.Kv withConsistency(org.consulkv.client.Consistency)
 meth public org.consulkv.client.Kv withMessage(java.lang.String)
 meth public org.consulkv.client.KvHistory history()
+meth public org.consulkv.client.KvPage list(java.lang.String,int,java.lang.String)
 meth public org.consulkv.client.KvPrefixes prefixes(java.util.List<java.lang.String>)
 meth public org.consulkv.client.PassingKeys passing()
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>)
@@ -412,7 +438,17 @@ meth public static org.consulkv.client.KvOperation list(java.lang.String)
 meth public static org.consulkv.client.KvOperation put(java.lang.String,byte[])
 meth public static org.consulkv.client.KvOperation put(java.lang.String,java.lang.String)
 supr java.lang.Object
-hfds dependsOnAgent,fields,verb
+hfds dependsOnAgent,fields,key,verb
+
+CLSS public final org.consulkv.client.KvPage
+cons public init(java.util.List<org.consulkv.client.KvEntry>,java.util.Optional<java.lang.String>)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.util.List<org.consulkv.client.KvEntry> entries()
+meth public java.util.Optional<java.lang.String> nextCursor()
+supr java.lang.Record
+hfds entries,nextCursor
 
 CLSS public final org.consulkv.client.KvPrefixes
 fld public final static java.lang.String LATEST = ""
@@ -424,7 +460,7 @@ meth public org.consulkv.client.Subscription watch(java.util.List<org.consulkv.c
 meth public org.consulkv.client.Subscription watch(java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 meth public void save(java.lang.String,org.consulkv.client.KvSnapshot)
 supr java.lang.Object
-hfds MAX_PROBES,prefixes,reads,targets,transaction
+hfds MAX_PROBES,prefixes,reads,targets
 hcls Doubt,Follower
 
 CLSS public final org.consulkv.client.KvSnapshot
@@ -486,6 +522,7 @@ meth public org.consulkv.client.LoadBalancer$Options withStallTime(java.time.Dur
 meth public org.consulkv.client.LoadBalancer$Options withZone(java.lang.String)
 supr java.lang.Record
 hfds ejectionTime,emptyGracePeriod,failureLimit,idleTimeout,maxEjectionPercent,maxEjectionTime,slowStart,stallTime,zone
+hcls Draft
 
 CLSS public final org.consulkv.client.Locks
 innr public abstract interface static LeaderListener
@@ -495,13 +532,14 @@ meth public java.util.Optional<java.lang.String> holder(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.FencedLock> tryAcquire(java.lang.String,java.time.Duration) throws java.lang.InterruptedException
 meth public org.consulkv.client.FencedLock acquire(java.lang.String) throws java.lang.InterruptedException
 meth public org.consulkv.client.Locks withLockDelay(java.time.Duration)
+meth public org.consulkv.client.Locks withStopTime(java.time.Duration)
 meth public org.consulkv.client.Locks withTtl(java.time.Duration)
 meth public org.consulkv.client.Locks withValue(java.lang.String)
 meth public org.consulkv.client.Locks$Semaphore semaphore(java.lang.String,int)
 meth public org.consulkv.client.Subscription elect(java.lang.String,org.consulkv.client.Locks$LeaderListener)
 meth public org.consulkv.client.Watch watchLeader(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.Locks$Leader>>)
 supr java.lang.Object
-hfds RETRIES,background,reads,settings,transport
+hfds RETRIES,background,prepared,reads,settings,transport
 hcls Settings
 
 CLSS public final static org.consulkv.client.Locks$Leader
@@ -585,6 +623,7 @@ meth public java.time.Duration ttl()
 meth public java.util.function.BooleanSupplier health()
 meth public java.util.function.Supplier<org.consulkv.client.ConfigStatus> configStatus()
 meth public org.consulkv.client.Registration$HttpCheck httpCheck()
+meth public org.consulkv.client.Registration$Options withConfig(org.consulkv.client.ConfigBinding<?>)
 meth public org.consulkv.client.Registration$Options withConfigStatus(java.util.function.Supplier<org.consulkv.client.ConfigStatus>)
 meth public org.consulkv.client.Registration$Options withDrain(java.time.Duration)
 meth public org.consulkv.client.Registration$Options withHealth(java.util.function.BooleanSupplier)
@@ -671,7 +710,7 @@ meth public org.consulkv.client.Services withDatacenter(java.lang.String)
 meth public org.consulkv.client.Watch watchCatalog(java.lang.Runnable)
 meth public org.consulkv.client.Watch watchNames(java.util.function.Consumer<? super java.util.List<java.lang.String>>)
 supr java.lang.Object
-hfds datacenter,reads
+hfds NAMES,datacenter,reads
 
 CLSS public abstract interface org.consulkv.client.Subscription
 intf java.lang.AutoCloseable
