@@ -12,17 +12,24 @@ import java.util.concurrent.locks.ReentrantLock;
 /// and never blocks if the client reads faster than the body is encoded.
 ///
 /// Threading: confined to the writing thread.
-final class YieldingOutput extends FilterOutputStream {
+public final class YieldingOutput extends FilterOutputStream {
   private static final long SLICE_NANOS = Duration.ofMillis(2).toNanos();
 
   /// Shared by the process, like the scheduler of virtual threads.
   private static final Lock PAUSING = new ReentrantLock(true);
+
+  private static final ScopedValue<Boolean> PAUSES = ScopedValue.newInstance();
 
   private long uncheckedBytes;
   private long sliceStartNanos = System.nanoTime();
 
   YieldingOutput(OutputStream out) {
     super(out);
+  }
+
+  /// Runs a task whose bodies are written without pauses, so that it does not depend on real time.
+  public static void withoutPauses(Runnable task) {
+    ScopedValue.where(PAUSES, false).run(task);
   }
 
   @Override
@@ -43,7 +50,9 @@ final class YieldingOutput extends FilterOutputStream {
       return;
     }
     uncheckedBytes = 0;
-    if (System.nanoTime() - sliceStartNanos >= SLICE_NANOS && Thread.currentThread().isVirtual()) {
+    if (System.nanoTime() - sliceStartNanos >= SLICE_NANOS
+        && Thread.currentThread().isVirtual()
+        && PAUSES.orElse(true)) {
       pause();
       sliceStartNanos = System.nanoTime();
     }

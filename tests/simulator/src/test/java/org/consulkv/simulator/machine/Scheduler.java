@@ -8,6 +8,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.consulkv.base.file.FileThreads;
+import org.consulkv.http.listener.YieldingOutput;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ public final class Scheduler {
     try {
       return ((Thread.Builder) COROUTINE_BUILDER.newInstance(steps))
           .uncaughtExceptionHandler(uncaught)
-          .start(() -> FileThreads.using(Runnable::run, task));
+          .start(() -> FileThreads.using(Runnable::run, () -> YieldingOutput.withoutPauses(task)));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("failed to create a coroutine", e);
     }

@@ -2,11 +2,16 @@ package org.consulkv.simulator.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.http.listener.Response;
+import org.consulkv.limits.memory.OutputBudget;
 import org.junit.jupiter.api.Test;
 
 class SimulatedProcessTest {
@@ -62,6 +67,33 @@ class SimulatedProcessTest {
             .join());
 
     assertThat(run().orElseThrow()).hasMessageContaining("a thread outside the simulation");
+  }
+
+  @Test
+  void writesALongBodyInOneEventHoweverLongThatTakes() {
+    byte[] piece = new byte[1 << 20];
+    Response.LongBody slow =
+        out -> {
+          long startNanos = System.nanoTime();
+          do {
+            out.write(piece);
+          } while (System.nanoTime() - startNanos < Duration.ofMillis(20).toNanos());
+          out.write(piece);
+          events.add("written");
+        };
+    process.spawn(() -> {
+      process.execute(() -> events.add("next event"));
+      try {
+        Response.of(200)
+            .longBody(slow, new OutputBudget.Shared(piece, 0))
+            .sendBody(OutputStream.nullOutputStream(), Response.Framing.NONE);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
+
+    assertThat(run()).isEmpty();
+    assertThat(events).containsExactly("written", "next event");
   }
 
   private Optional<Throwable> run() {
