@@ -25,7 +25,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
-import org.consulkv.faults.node.Credentials;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The endless input of each connection of a flood in Consul's protocol.
@@ -37,14 +36,15 @@ record ConsulAttack(String name, int protocol, IntFunction<Bytes> part) {
   static final String SERVICE = "manyinstancesofone";
 
   /// @param reader a token that may read everything in the catalog, and all keys
-  static List<ConsulAttack> all(String reader) {
+  /// @param manager a management token other than the [Bystander]'s, because a token is one caller
+  static List<ConsulAttack> all(String reader, String manager) {
     return Stream.of(
             calls(reader),
             reads(reader),
             frames(),
-            snapshots(),
+            snapshots(manager),
             subscriptions(reader),
-            sidecars(reader))
+            sidecars(reader, manager))
         .flatMap(List::stream)
         .toList();
   }
@@ -139,9 +139,9 @@ record ConsulAttack(String name, int protocol, IntFunction<Bytes> part) {
                     : frame(DATA, 0, 1, 1).concat(latin("a"))));
   }
 
-  private static List<ConsulAttack> snapshots() {
+  private static List<ConsulAttack> snapshots(String manager) {
     Bytes gzip = latin("\u001f\u008b\b\0\0\0\0\0\0\0");
-    return Stream.of("", Credentials.TOKEN)
+    return Stream.of("", manager)
         .map(token -> {
           Bytes start = encode(object("{'Op':1}").put("Token", token)).concat(gzip);
           // Stored blocks of deflate without content, none of which is the last.
@@ -178,27 +178,27 @@ record ConsulAttack(String name, int protocol, IntFunction<Bytes> part) {
   }
 
   /// The watches of proxies, which have no result, and the summaries of the catalog.
-  private static List<ConsulAttack> sidecars(String reader) {
+  private static List<ConsulAttack> sidecars(String reader, String manager) {
     Bytes bundles = GrpcWire.bundlesOf("\u00ff".repeat(1_900));
     String method = "TrustBundleListByService";
     ObjectNode request = object("{}").put("Token", reader);
     return List.of(
         grpc(
             "watches of peering",
-            i -> GrpcWire.watchPeering(i, method, Credentials.TOKEN, GrpcWire.bundlesOf("web"))),
+            i -> GrpcWire.watchPeering(i, method, manager, GrpcWire.bundlesOf("web"))),
         grpc(
             "watches of peering without a token",
             i -> GrpcWire.watchPeering(i, method, "", bundles)),
         grpc(
             "cancelled watches of peering",
             i ->
-                GrpcWire.watchPeering(i, "PeeringList", Credentials.TOKEN, Bytes.EMPTY)
+                GrpcWire.watchPeering(i, "PeeringList", manager, Bytes.EMPTY)
                     .concat(GrpcWire.cancel(i))),
         onStreams("watches of peered upstreams", call("Internal.PeeredUpstreams", blocking())),
         onStreams("summaries of the catalog", call("Internal.CatalogOverview", request)),
         onStreams(
             "summaries of the usage",
-            call("Operator.Usage", object("{'Global':true}").put("Token", Credentials.TOKEN))));
+            call("Operator.Usage", object("{'Global':true}").put("Token", manager))));
   }
 
   private static String spelling(long capitals) {

@@ -55,6 +55,7 @@ class ConsulBoundsTest {
 
   private LoadedServer server;
   private String reader;
+  private String manager;
 
   private interface Transfer {
     void run() throws IOException;
@@ -64,6 +65,11 @@ class ConsulBoundsTest {
   void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
     server = new LoadedServer(NodeSettings.alone(folder).servingConsulAgents(), folder);
     reader = server.token(READ);
+    manager =
+        server
+            .put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"global-management\"}]}")
+            .get("SecretID")
+            .stringValue();
     for (int node = 0; node < 20; node++) {
       String operation =
           """
@@ -94,7 +100,7 @@ class ConsulBoundsTest {
   @TestFactory
   Stream<DynamicTest> keepsAnsweringOthers() {
     List<ConsulAttack> selected =
-        ConsulAttack.all(reader).stream()
+        ConsulAttack.all(reader, manager).stream()
             .filter(attack -> attack.name().matches(SELECTED))
             .toList();
     return TimeSlice.ofThisRun()
