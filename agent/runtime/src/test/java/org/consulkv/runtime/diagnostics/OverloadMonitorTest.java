@@ -130,7 +130,7 @@ class OverloadMonitorTest {
 
   @Test
   void theMetricsShowTheOverloadAndItsEnd() {
-    storm(25);
+    storm(15); // soon after, the queue has found a limit that serves all
     assertThat(overloaded()).isEqualTo(1);
     assertThat(refused()).isBetween(1000.0, 10_000.0);
 

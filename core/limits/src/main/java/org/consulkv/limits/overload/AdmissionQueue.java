@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Fairness.** [CallerShares] selects the caller of the next permit, so that each gets the same
 /// amount of work. A quarter of the permits is only for callers that hold few, so that one with
-/// slow requests cannot take all.
+/// slow requests cannot take all. That reserve remains if the limit falls below the permits that
+/// others still hold.
 ///
 /// **Invariants.**
 ///
@@ -86,6 +87,7 @@ public final class AdmissionQueue {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   private int running;
+  private int runningOnReserve;
   private long backlogsMade;
   private long refused;
   private long dropped;
@@ -169,7 +171,7 @@ public final class AdmissionQueue {
         detector.lost();
         return CompletableFuture.failedFuture(refusal.whenFull(isHeavy(caller)));
       }
-      if (isFull()) {
+      if (isFullFor(caller)) {
         countRefusal(waiter.sinceNanos);
         displaced = refuse(turns.last().waiters.getFirst());
       }
@@ -205,7 +207,7 @@ public final class AdmissionQueue {
 
   /// Whether the queue is full of callers whose turn comes earlier.
   private boolean isLastInTurn(CallerId caller, long bodyBytes) {
-    if (!isFull()) {
+    if (!isFullFor(caller)) {
       return false;
     }
     Backlog own = backlogs.get(caller);
@@ -213,18 +215,23 @@ public final class AdmissionQueue {
     return place >= turns.last().place;
   }
 
-  /// As many requests as may run are started in about the target time.
-  private boolean isFull() {
-    return detector.isOverloaded() && waiters.size() >= limit.get();
+  /// As many requests as may run are started in about the target time. A request that starts at
+  /// once needs no place: those that wait may all be of callers that cannot have another permit.
+  private boolean isFullFor(CallerId caller) {
+    return detector.isOverloaded()
+        && waiters.size() >= limit.get()
+        && !(hasRoomFor(shares.of(caller)) && nextInTurn() == null);
   }
 
   /// The right of one request to run. Release it exactly once.
   public final class Permit {
     private final Share share;
+    private final boolean isOfReserve;
     private final long startNanos;
 
-    private Permit(Share share, long startNanos) {
+    private Permit(Share share, boolean isOfReserve, long startNanos) {
       this.share = share;
+      this.isOfReserve = isOfReserve;
       this.startNanos = startNanos;
     }
 
@@ -242,6 +249,7 @@ public final class AdmissionQueue {
       long now = clock.nanos();
       synchronized (AdmissionQueue.this) {
         running--;
+        runningOnReserve -= isOfReserve ? 1 : 0;
         Invariant.check(--share.permits >= 0, "a permit is released twice");
         detector.ended(now);
         if (ending == Ending.REFUSED) {
@@ -278,13 +286,23 @@ public final class AdmissionQueue {
   }
 
   private boolean hasRoomFor(Share share) {
-    return running < (share.permits <= limit.get() / FEW ? limit.get() : limit.get() * 3 / 4);
+    return share.permits <= limit.get() / FEW ? hasRoomWithReserve() : hasRoomWithoutReserve();
+  }
+
+  private boolean hasRoomWithoutReserve() {
+    return running < limit.get() * 3 / 4;
+  }
+
+  private boolean hasRoomWithReserve() {
+    return running < limit.get() || runningOnReserve < limit.get() / 4;
   }
 
   private Permit start(Share share) {
+    boolean isOfReserve = !hasRoomWithoutReserve();
+    runningOnReserve += isOfReserve ? 1 : 0;
     share.permits++;
     limit.started(++running);
-    return new Permit(share, clock.nanos());
+    return new Permit(share, isOfReserve, clock.nanos());
   }
 
   /// Only one thread starts requests at a time, which avoids recursion when they end at once.
@@ -330,7 +348,7 @@ public final class AdmissionQueue {
 
   /// Passes over at most the callers that hold a permit.
   private @Nullable Backlog nextInTurn() {
-    if (running < limit.get()) {
+    if (hasRoomWithReserve()) {
       for (Backlog backlog : turns) {
         if (hasRoomFor(backlog.share)) {
           return backlog;

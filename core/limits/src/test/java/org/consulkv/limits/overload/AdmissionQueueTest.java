@@ -325,6 +325,30 @@ class AdmissionQueueTest {
     assertThat(answer).isCompletedWithValue(true);
   }
 
+  /// The flood fills the queue, and its slow answers lower the limit below the permits that it has.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 60})
+  void servesAQuietCallerWhileAFloodHoldsEachPermitForSeconds(int seconds) {
+    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+    for (int i = 0; i < 20_000; i++) {
+      if (!queue.isOverloaded()) {
+        var _ = queue.dropOnArrival();
+      }
+      var _ =
+          queue
+              .acquire(CallerId.ofToken("flood"), 0, () -> false)
+              .thenAccept(permit ->
+                  time.after(Duration.ofSeconds(seconds), () -> permit.release(Ending.SERVED)));
+      if (i % 50 == 0) {
+        answers.add(send(BYSTANDER, () -> false));
+      }
+      time.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(queue.isOverloaded()).isTrue();
+    assertThat(answers.stream().filter(answer -> !answer.getNow(false)).count()).isZero();
+  }
+
   @Test
   void forwardsFewRequestsToAServerThatRefusesThem() {
     for (int i = 0; i < 20_000; i++) {
